@@ -35,7 +35,7 @@ const histogram: u32 = <u32>memory.data(256, 16);
 
 /** Bits on their way to memory, or with `isCounting` to the counts of a dictionary's symbols. */
 @unmanaged
-class Writer {
+export class Writer {
   bits: u64;
   bitCount: u32;
   at: u32;

@@ -42,7 +42,7 @@ const sample: u32 = <u32>memory.data(16, 8);
 const work: u32 = <u32>memory.data(16, 8);
 
 @unmanaged
-class Training {
+export class Training {
   phase: u32;
   /** How far the phase is: an offset in the sample, or a number of segments or tables. */
   progress: u32;

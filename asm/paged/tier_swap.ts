@@ -11,7 +11,7 @@ import { compress, isCompressing, isProbing } from "../tier/learning";
 import { labelBytes, labelRelease, labelRetain, packed, STAGE_BYTES, unpackBlock } from "../tier/packing";
 
 @unmanaged
-class SwappedPage {
+export class SwappedPage {
   handle: u64;
   /** That of tier/packing.ts, or 0 if the page is not compressed. */
   label: u32;

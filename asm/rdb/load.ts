@@ -16,7 +16,7 @@ import { setExpiry } from "../keyspace/expiry";
 import { find } from "../keyspace/keyspace";
 import { touched } from "../keyspace/touched";
 import { tierBalance, tierExpectNothing, tierLoaded } from "../tier/balance";
-import { budgetYield } from "../tier/budget";
+import { tierYieldReserve } from "../tier/budget";
 import { tierOn } from "../tier/state";
 import { readTemplate, templatesDrop } from "../types/hash/rdb_templates";
 import { forgetConsumerTimes, keepConsumerTimes } from "../types/stream/rdb_consumer_times";
@@ -539,7 +539,7 @@ function passSlotImport(): u32 {
  * `segments` of the first record come before the window, and are the host's.
  */
 export function loadStep(ptr: u32, length: u32, limit: u32, segments: u32): u32 {
-  budgetYield();
+  tierYieldReserve();
   consumed = 0;
   isSegmented = segments != 0;
   measureReset();

@@ -31,7 +31,17 @@ import { undoOpen } from "../keyspace/undo";
 import { pagesBytes, pagesDemote } from "../paged/evict";
 import { blockBytes } from "../paged/frame";
 import { pagingIsOn } from "../paged/value";
-import { budgetConfigure, budgetExceeded, budgetFlushed, compressionDebt, mayCompress, pressureBytes, surplusBytes, targetBytes } from "./budget";
+import {
+  budgetConfigure,
+  budgetExceeded,
+  budgetFlushed,
+  budgetSettled,
+  compressionDebt,
+  mayCompress,
+  pressureBytes,
+  surplusBytes,
+  targetBytes,
+} from "./budget";
 import { conversionIsDue } from "./conversion";
 import { demote, tierDemotions } from "./demote";
 import { hostRelease } from "./host";
@@ -51,6 +61,7 @@ import { hasCurrent, packingForget } from "./packing";
 import { convertGrown, convertPiece, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
+import { repackingStep } from "./repacking";
 import { FIRST_SHARE, isAdmitted, isFirstFull, setAdmissionClosed, setFullness, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
@@ -359,11 +370,13 @@ export function tierWork(steps: u32): bool {
   pagingTidy();
   if (!expectsMore && heapBytes() + tieredBytes() < min<f64>(tierFirstMax(), targetBytes()) * UNPAGED_SHARE) pagingStop();
   if (tierOn && tierKeysAlive == 0 && !pagingIsOn) tierSetOn(false);
-  if (isEager()) return false;
+  if (isEager()) return repackingStep();
   while (excessBytes() > 0 && excessStep(missingBytes(FREE_SHARE_LOW) <= 0)) {
     if (--steps == 0 || conversionIsDue()) return true;
   }
-  return false;
+  if (!isCompressing) return false;
+  budgetSettled();
+  return repackingStep();
 }
 
 /**

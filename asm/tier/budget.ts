@@ -9,7 +9,8 @@
  */
 import { heapBytes, temporaryBytes } from "../base/memory";
 import { memoryCounted } from "../base/temporary";
-import { hiddenOn } from "../keyspace/slot_states";
+import { databaseKeys, databasesCount } from "../keyspace/database";
+import { tierKeys } from "./keys";
 import { compressionPays, isLearning, learningConfigure, learningReset, sampleBegin } from "./learning";
 import { tierDictionaryBytes } from "./packing";
 
@@ -17,6 +18,8 @@ import { tierDictionaryBytes } from "./packing";
 const TARGET_SHARE: f64 = 63.0 / 64;
 const RESERVE_SHARE: f64 = 1.0 / 8;
 const LEARNING_SHARE: f64 = 1.0 / 16;
+/** Tables and client buffers can fill the reserve. So it doubles while fewer than one key in so many is hot. */
+const KEYS_PER_HOT_KEY: f64 = 48;
 const SAMPLE_BYTES_MIN: f64 = 32 * 1024;
 const SAMPLE_BYTES_MAX: f64 = 1024 * 1024;
 /** The size of a sample if all keys move before every command. */
@@ -28,15 +31,16 @@ const PROBE_SHARE: f64 = 1.0 / 16;
 let limitBytes: f64 = 0;
 /** Memory outside the core that counts for it. */
 let outsideBytes: f64 = 0;
-let reserveBytes: f64 = 0;
+/** What the reserve has yielded to; infinite if it has not. */
+let reserveBytesMax: f64 = Infinity;
 let isYielding: bool = false;
 /** The counted bytes from which the next probe is due. Eviction lowers it. */
 let probeBytes: f64 = 0;
 
 export function budgetConfigure(limit: f64, isEager: bool): void {
   limitBytes = limit;
-  reserveBytes = limit * RESERVE_SHARE;
-  isYielding = true;
+  reserveBytesMax = Infinity;
+  isYielding = pressureBytes() > 0;
   probeBytes = 0;
   const share = limit * LEARNING_SHARE;
   const sampleBytes = isEager ? EAGER_SAMPLE_BYTES : min<f64>(max<f64>(share, SAMPLE_BYTES_MIN), SAMPLE_BYTES_MAX);
@@ -63,9 +67,18 @@ function hotBytes(): f64 {
   return heapBytes() - <f64>temporaryBytes - tierDictionaryBytes();
 }
 
+function hasFewHotKeys(): bool {
+  let balance: f64 = 0;
+  for (let db: u32 = 0; db < databasesCount(); db++) balance += tierKeys(db) - <f64>databaseKeys(db) * KEYS_PER_HOT_KEY;
+  return balance > 0;
+}
+
 /** The bytes of the first tier above its reserve. */
 export function surplusBytes(): f64 {
-  return hotBytes() - (isYielding || hiddenOn ? 0 : reserveBytes);
+  const bytes = hotBytes();
+  if (isYielding) return bytes;
+  const usual = limitBytes * RESERVE_SHARE;
+  return bytes - min<f64>(bytes > usual && hasFewHotKeys() ? 2 * usual : usual, reserveBytesMax);
 }
 
 /** Whether keys leave for compression, or are being probed for it. A probe that is due begins. */
@@ -82,29 +95,31 @@ export function mayCompress(): bool {
 
 /** The bytes that are to leave the first tier for compression; 0 or less if none. */
 export function compressionDebt(): f64 {
-  const bytes = min<f64>(pressureBytes(), surplusBytes());
+  const pressure = pressureBytes();
+  const bytes = pressure <= 0 ? pressure : min<f64>(pressure, surplusBytes());
   return bytes > 0 && !mayCompress() ? 0 : bytes;
 }
 
-/** Data are being loaded. */
-export function budgetYield(): void {
+/** Data are being loaded or replayed. */
+export function tierYieldReserve(): void {
   isYielding = true;
 }
 
 /** So many bytes are to be evicted or refused, because compression cannot free them. */
 export function budgetExceeded(bytes: f64): void {
   probeBytes -= bytes;
-  reserveBytes = limitBytes * RESERVE_SHARE;
+  reserveBytesMax = Infinity;
   isYielding = false;
 }
 
-/** For the cron. `isReplaying`: a file or a master is the source of the writes. */
-export function tierFollow(outside: f64, isReplaying: bool): void {
-  outsideBytes = outside;
-  if (limitBytes == 0) return;
-  const room = min<f64>(hotBytes() - pressureBytes(), limitBytes * RESERVE_SHARE);
-  const hasYielded = isYielding || hiddenOn;
-  if (hasYielded && pressureBytes() > 0 && (compressionPays || isLearning())) return;
-  reserveBytes = hasYielded ? max<f64>(room, 0) : max<f64>(reserveBytes, room);
-  isYielding = isReplaying || hiddenOn;
+/** For the cron: sets the memory outside the core that counts for the limit. */
+export function tierSetOutside(bytes: f64): void {
+  outsideBytes = bytes;
+}
+
+/** The cron has paid all that it can, so the reserve stops yielding. */
+export function budgetSettled(): void {
+  const room = max<f64>(hotBytes() - pressureBytes(), 0);
+  reserveBytesMax = isYielding ? room : max<f64>(reserveBytesMax, room);
+  isYielding = false;
 }

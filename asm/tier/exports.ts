@@ -13,7 +13,7 @@ export {
   tierWork,
 } from "./balance";
 export { tierDecode, tierEncode } from "./check";
-export { tierFollow } from "./budget";
+export { tierSetOutside, tierYieldReserve } from "./budget";
 export { conversionHolds, conversionIsDue } from "./conversion";
 export { tierDemotions } from "./demote";
 export { tierEstimateSaving } from "./estimate";

@@ -19,6 +19,7 @@ import {
   trainingTake,
 } from "../compression/training";
 import {
+  chooseUnwanted,
   currentDictionary,
   currentReplace,
   currentRetire,
@@ -32,6 +33,7 @@ import {
   PACKED_BYTES_MIN,
   packingForget,
   tierDictionaryBytes,
+  tierPlainBytes,
 } from "./packing";
 
 const WATCHING: u32 = 0;
@@ -46,7 +48,10 @@ const BETTER_FACTOR: f64 = 1.08;
 /** The ratio is measured over so many samples' worth of bytes. Without drift, at most so many such windows pass between samples. */
 const WINDOW_SAMPLES: f64 = 2;
 const WINDOW_BYTES_MIN: f64 = 64 * 1024;
+const PAUSE_WINDOWS_MIN: u32 = 4;
 const PAUSE_WINDOWS_MAX: u32 = 64;
+/** No dictionary is added once they take this share of the plain bytes that they compress. */
+const DICTIONARY_SHARE: f64 = 1.0 / 16;
 
 /** Whether payloads are compressed. */
 export let isCompressing: bool = false;
@@ -134,11 +139,13 @@ export function sampleClose(): void {
 export function learningStep(): bool {
   if (state != TRAINING) return false;
   if (!trainingStep(currentDictionary())) return true;
-  const hasRoom = tierDictionaryBytes() < dictionaryBytesMax || !hasCurrent();
-  const isAdopted = hasRoom && hasFreeNumber() && <f64>training.newBytes * BETTER_FACTOR < <f64>training.rivalBytes;
+  const hasRoom = !hasCurrent() || tierDictionaryBytes() < min<f64>(dictionaryBytesMax, tierPlainBytes() * DICTIONARY_SHARE);
+  const isBetter = <f64>training.newBytes * BETTER_FACTOR < <f64>training.rivalBytes;
+  const isAdopted = isBetter && hasRoom && hasFreeNumber();
+  if (isBetter && !isAdopted) chooseUnwanted();
   const saved = 1 - <f64>(isAdopted ? training.newBytes : training.rivalBytes) / <f64>training.plainBytes;
   if (isAdopted) currentReplace(trainingTake());
-  pauseWindows = min<u32>(isAdopted ? 4 : pauseWindows << 1, PAUSE_WINDOWS_MAX);
+  pauseWindows = min<u32>(isBetter ? PAUSE_WINDOWS_MIN : pauseWindows << 1, PAUSE_WINDOWS_MAX);
   endSample(1 - saved * sampledBytes / offeredBytes);
   return true;
 }

@@ -28,14 +28,14 @@ export const STAGE_BYTES: u32 = 16384;
 const MEMO_BYTES: u32 = 32768;
 
 @unmanaged
-class Holding {
+export class Holding {
   dictionary: Dictionary;
   payloads: u32;
 }
 
 /** The end of a remembered payload, whose plain and compressed bytes come before it. */
 @unmanaged
-class Memo {
+export class Memo {
   plainBytes: u32;
   label: u32;
 }
@@ -53,11 +53,35 @@ const memos: u32 = <u32>memory.data(MEMO_BYTES, 8);
 let memosEnd: u32 = 0;
 /** Where the bytes are that the last `pack` has made. */
 export let packed: u32 = 0;
+/** The number of a retired dictionary whose records are to be compressed again (repacking.ts), or 0. */
+export let unwanted: u32 = 0;
+
+export function setUnwanted(number: u32): void {
+  unwanted = number;
+}
+
+/** Makes the retired dictionary with the fewest payloads the unwanted one, unless there is one. */
+export function chooseUnwanted(): void {
+  if (unwanted != 0) return;
+  let fewest = u32.MAX_VALUE;
+  for (let number: u32 = 1; number < NUMBERS; number++) {
+    const payloads = holdingOf(number).payloads;
+    if (number == current || payloads == 0 || payloads >= fewest) continue;
+    fewest = payloads;
+    unwanted = number;
+  }
+}
+
+// @ts-ignore: decorator
+@inline
+export function labelNumber(label: u32): u32 {
+  return label & NUMBERS - 1;
+}
 
 // @ts-ignore: decorator
 @inline
 function holdingOf(label: u32): Holding {
-  return changetype<Holding>(holdings + ((label & NUMBERS - 1) << 3));
+  return changetype<Holding>(holdings + (labelNumber(label) << 3));
 }
 
 // @ts-ignore: decorator
@@ -78,6 +102,7 @@ export function hasCurrent(): bool {
 function freeIfUnused(number: u32): void {
   const holding = holdingOf(number);
   if (holding.payloads != 0 || number == current) return;
+  if (number == unwanted) unwanted = 0;
   dictionaries--;
   dictionariesBytes -= dictionaryBytes(holding.dictionary);
   dictionaryFree(holding.dictionary);
@@ -93,7 +118,7 @@ export function currentRetire(): void {
   dictionariesBytes -= dictionaryBytes(dictionary);
   dictionaryRetire(dictionary);
   dictionariesBytes += dictionaryBytes(dictionary);
-  current = 0;
+  current = unwanted = 0;
   freeIfUnused(number);
 }
 
@@ -161,7 +186,7 @@ export function labelRelease(label: u32, length: u32): void {
   if (holdingOf(label).payloads-- == 0) unreachable();
   plainBytes -= <u64>length;
   packedBytes -= <u64>(labelBytes(label) + LABEL_BYTES);
-  freeIfUnused(label & NUMBERS - 1);
+  freeIfUnused(labelNumber(label));
 }
 
 /** Restores the `length` bytes of a payload whose compressed bytes are at `from`. */

@@ -140,17 +140,14 @@ function storage(parts: Pick<Server, "engine">): Chore {
 
 /** Each command demotes as much as it has added, so writers always assist. */
 function demotion(
-  { conversion, core: { x }, keyspace, state }: Pick<
+  { conversion, core: { x }, keyspace }: Pick<
     Server,
-    "conversion" | "core" | "keyspace" | "state"
+    "conversion" | "core" | "keyspace"
   >,
 ): Chore {
   return {
     work(isTimeUp): boolean {
-      x.tierFollow(
-        keyspace.outsideBytes,
-        state.isLoading || state.followsMaster,
-      );
+      x.tierSetOutside(keyspace.outsideBytes);
       let hasMore = x.tierWork(DEMOTION_STEPS) !== 0;
       while (hasMore && !isTimeUp()) hasMore = x.tierWork(DEMOTION_STEPS) !== 0;
       conversion.follow();

@@ -220,6 +220,39 @@ checkedWorld(
 );
 
 checkedWorld(
+  "a few old records of each kind do not keep new dictionaries out",
+  async (world) => {
+    const node = await world.start(
+      "node",
+      `${COMPRESSED}maxmemory-policy volatile-lru`,
+    );
+    const kept: Command[] = [];
+    for (let kind = 0; kind < 6; kind++) {
+      const write = strings(world.random, `${kind}:`);
+      for (let first = 0; first < 10_000; first += 1000) {
+        await fill(node, (n) => {
+          const command = write(first + n);
+          if (n !== 0) return [...command, "EX", "100000"];
+          kept.push(command);
+          return command;
+        }, 1000);
+        await world.run(200);
+      }
+    }
+    const input = await field(node, "aikv_compression_input_bytes");
+    assert(input > 3 * await field(node, "aikv_compression_output_bytes"));
+    assert(input > LIMIT_BYTES);
+    for (const [, key, value] of kept) {
+      assert.equal(
+        await node.call("GET", key),
+        value,
+      );
+    }
+    checkTiers(node);
+  },
+);
+
+checkedWorld(
   "a flush drops the dictionaries, and INFO and the metrics show the saving until then",
   async (world) => {
     const node = await startFull(world);

@@ -156,6 +156,7 @@ export class Apply implements LogRunner {
   }
 
   run(ptr: number, length: number): RunStop {
+    this.#server.core.x.tierYieldReserve();
     if (!this.#isLive) return this.#run(ptr, length);
     const { turns } = this.#server;
     turns.begin(this.#client, length);

@@ -139,6 +139,7 @@ export class IncomingCopy implements FlowEvents {
   get #isHeldUp(): boolean {
     const { isSettled, memoryCheck, pause, state: { isEnding } } = this.#server;
     if (pause.mode !== undefined || !isSettled || isEnding) return true;
+    this.#server.core.x.tierYieldReserve();
     memoryCheck.isExceeded();
     return memoryCheck.isStalled;
   }
