@@ -139,7 +139,7 @@ async function measure(
       read,
       { count, zipf: ZIPF },
       1,
-      reads / 2,
+      2 * reads,
     ),
     "cold read, µs": readUs(server, read, { count }, DEEP_PIPELINE, reads),
     "hot read, µs": pipelinedUs({ count: HOT_KEYS }),
