@@ -37,10 +37,12 @@ export function drawConfiguration(
   round: number,
 ): Configuration {
   const drawn = Object.entries(CHOICES)
+    .filter(([name]) => name !== "compresses")
     .map(([name, all]) => [name, random.pick(all)]);
   return {
     ...Object.fromEntries(drawn),
     engine: CHOICES.engine[round % 2],
+    compresses: round % (2 * STRATA) < STRATA,
     memory: round % STRATA < 2 ? "churn" : random.pick(["ample", "tight"]),
   };
 }
