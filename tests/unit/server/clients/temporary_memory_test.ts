@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { memoryOverhead } from "../../../../src/admin/commands/memory_overhead.ts";
 import { toBytes } from "../../../../src/base/byte_string.ts";
 import { Feed } from "../../../../src/effects/mod.ts";
+import { WaitQueue } from "../../../../src/framework/wait.ts";
 import { BUFFER_ROOM_BYTES } from "../../../../src/keyspace/capacity.ts";
 import { OVERDRAFT_MS } from "../../../../src/server/clients/buffer_room.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
@@ -281,4 +282,59 @@ Deno.test("temporary memory that the machine has no room for counts as used", as
   assert.equal(await admin.send("SET key:0 new"), OK);
   await sendStuck(test, 2, (from) => `GETRANGE big ${from + 2} -1`);
   assert.match(await admin.send("SET key:0 new"), /^-OOM/);
+});
+
+Deno.test("long commands in a transaction evict nothing", async () => {
+  const cache = await startCache("allkeys-lru");
+  const write = `SET big ${VALUE}`;
+  // Together the rounds exceed the room, so each must give its part back.
+  for (let round = 0; round < 2 * BUFFER_ROOM_BYTES / VALUE.length; round++) {
+    const end = ["EXEC", "DISCARD", "RESET", ""][round % 4];
+    const client = cache.test.connect();
+    const queued = await client.send("MULTI", write);
+    assert.equal(queued, OK + "+QUEUED\r\n");
+    await cache.assertUnharmed();
+    if (end === "") await client.hangUp();
+    else assert.doesNotMatch(await client.send(end), /^-/m);
+    await cache.assertUnharmed();
+    await cache.assertFreed();
+  }
+});
+
+Deno.test("queued commands beyond the room for buffers count as data", async () => {
+  const { test, x } = await startCache("noeviction");
+  const write = `SET big ${VALUE}`;
+  let queued = 0;
+  for (let count = 0; count < 30; count++) {
+    const reply = await test.connect().send("MULTI", write);
+    if (reply.endsWith("+QUEUED\r\n")) queued++;
+    else assert.match(reply, /-OOM/);
+  }
+  assert.equal(queued, BUFFER_ROOM_BYTES / VALUE.length);
+  assert(x.memoryTemporary() <= BUFFER_ROOM_BYTES + VALUE.length);
+});
+
+Deno.test("a write stall lets no further queries exceed the room", async () => {
+  const { test } = await startCache("allkeys-lru");
+  const { bufferRoom, clients } = test.server;
+  const query = `*3\r\n${bulk("SET")}${bulk("big")}${bulk(VALUE)}`;
+  for (let count = 0; count < 20; count++) {
+    await test.connect().sendRaw(query.slice(0, -100));
+  }
+  const waiting = waitingCount(test);
+  assert(waiting > 0);
+  const stalled = new WaitQueue("memory");
+  stalled.add(
+    [...clients.connections.values()]
+      .find((one) => bufferRoom.isDebtor(one))!.client,
+  );
+  const waitingAfterOverdraft = async () => {
+    await test.elapse(OVERDRAFT_MS);
+    test.cron();
+    await test.elapse(0);
+    return waitingCount(test);
+  };
+  assert.equal(await waitingAfterOverdraft(), waiting);
+  stalled.resumeAll();
+  assert.equal(await waitingAfterOverdraft(), waiting - 1);
 });
