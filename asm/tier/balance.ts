@@ -2,8 +2,8 @@
  * Keeps the first tier within its size. This runs between commands, when nobody holds the
  * address of an entry: each command pays for what it has added, and the cron for the rest.
  *
- * A short string that was promoted goes straight back, except for one in ADMISSION_ODDS.
- * So keys that are used often end up in the first tier, and others cost no demotion.
+ * A short string that was promoted goes straight back, unless it is admitted (admission.ts).
+ * So most uses of the second tier cost no demotion.
  *
  * Pages of paged values leave in proportion to their share of the heap.
  *
@@ -31,6 +31,7 @@ import { undoOpen } from "../keyspace/undo";
 import { pagesBytes, pagesDemote } from "../paged/evict";
 import { blockBytes } from "../paged/frame";
 import { pagingIsOn } from "../paged/value";
+import { admissionConfigure, isAdmitted, setAdmissionClosed } from "./admission";
 import {
   budgetConfigure,
   budgetExceeded,
@@ -62,7 +63,7 @@ import { convertGrown, convertPiece, oldFormStep, pagingIsStarted, pagingStart, 
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
 import { repackingStep } from "./repacking";
-import { FIRST_SHARE, isAdmitted, isFirstFull, setAdmissionClosed, setFullness, tierOn, tierSetOn } from "./state";
+import { FIRST_SHARE, isFirstFull, setFullness, tierOn, tierSetOn } from "./state";
 import { victimsStep, victimsTakeAll } from "./victims";
 
 /** With less of the heap in free pages, keys leave whatever their bytes; and with less still, at any cost. */
@@ -133,7 +134,7 @@ export function tierConfigure(second: f64, first: f64): void {
 export function tierLimit(bytes: f64): void {
   budgetConfigure(bytes, isEager());
   watchedBytes = isCompressing ? 0 : u64.MAX_VALUE;
-  setAdmissionClosed(false);
+  admissionConfigure(bytes);
   setFullness(false, !hasRoom());
 }
 
@@ -214,10 +215,10 @@ function isNearlyFull(): bool {
   return heapExcessBytes() > -DEBT_BYTES_MAX || isCompressing && pressureBytes() > -nearBytes();
 }
 
-function goesBack(entry: u32): bool {
+function goesBack(entry: u32, hash: u64): bool {
   if (!hasRoom() || isStalled()) return true;
   const isSmall = isFlat(entry) || compressionPays && !entryIsPaged(entry) && entryUsage(entry) <= RETURNED_BYTES_MAX;
-  return isSmall && !isAdmitted();
+  return isSmall && !isAdmitted(hash);
 }
 
 /** Whether the data are at the memory limit, and the keys of the first tier would not compress. */
@@ -233,7 +234,7 @@ function settleArrivals(): void {
     if (arrival.db >= databasesAll()) continue;
     const keys = databaseDict(arrival.db);
     const returns = isFull && keysLocate(keys, arrival.entry, arrival.hash) &&
-      goesBack(arrival.entry) &&
+      goesBack(arrival.entry, arrival.hash) &&
       // Another key of the bucket may have got the address.
       recordHash(arrival.entry) == arrival.hash;
     if (!returns || !demote(arrival.db, arrival.entry, arrival.hash)) tierTrim(tierOf(keys), arrival.hash);

@@ -2,7 +2,8 @@
  * Short strings that GET and SET use where they are. While the first tier is full, most
  * promoted keys would go straight back (balance.ts), and this saves both moves.
  */
-import { isAdmitted, isFirstFull, RECORD_BYTES_MAX } from "./state";
+import { isAdmitted } from "./admission";
+import { isFirstFull, RECORD_BYTES_MAX } from "./state";
 import { touch } from "../keyspace/clock";
 import { databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
@@ -33,7 +34,7 @@ export function tierPeek(db: u32, key: u32, length: u32, hash: u64, isWrite: boo
   slot = <u32>index;
   const label = recordLabel(record);
   if (isWrite && label != 0) return 0;
-  if (isAdmitted()) {
+  if (isAdmitted(hash)) {
     tierPromoteRecord(db, record);
     return 0;
   }

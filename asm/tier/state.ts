@@ -1,6 +1,5 @@
 /** The state and the limits of the second tier that the rest of the core reads (docs/internals/decisions/0055-a-full-heap.md). */
 import { HEADROOM_SHIFT } from "../base/memory";
-import { random32 } from "../keyspace/random";
 
 /** Marks of entries. The LSM engine uses the same bits, and has no second tier. */
 export const MARK_RECORD: u32 = 0x8000;
@@ -29,20 +28,6 @@ export function tierIsOn(): bool {
 
 export function tierSetOn(value: bool): void {
   tierOn = value;
-}
-
-/** One in so many accesses to a short string moves it into a full first tier. */
-const ADMISSION_ODDS: u32 = 32;
-/** Whether no other key would make room for it. */
-let isClosed: bool = false;
-
-export function setAdmissionClosed(value: bool): void {
-  isClosed = value;
-}
-
-/** Draws whether a key that has been used stays in a full first tier. */
-export function isAdmitted(): bool {
-  return random32() % ADMISSION_ODDS == 0 && !isClosed;
 }
 
 /** Whether the first tier was full, or nearly so, at the last balance. */

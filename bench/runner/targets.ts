@@ -223,7 +223,7 @@ function compression(rows: readonly Row[]): Verdict[] {
       sides.filter(({ isPeer }) => isPeer).map((side) =>
         medianOf(side, figure)
       );
-    const read = "Zipfian read, µs";
+    const read = "read, µs";
     if (workload === "random") {
       const ratio = medianOf(own, read) / medianOf(plain, read);
       return verdict(

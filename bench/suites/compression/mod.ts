@@ -9,9 +9,9 @@ import { Load } from "../../load/load.ts";
 import { type Command, encode } from "../../load/resp.ts";
 import type { Variable } from "../../load/traffic.ts";
 import { withModules } from "../../runner/lineup.ts";
-import type { Figures } from "../../runner/results.ts";
-import { type RowFigures, scenario } from "../../runner/rounds.ts";
-import type { Case, Run, Suite } from "../../runner/suite.ts";
+import type { Measured } from "../../runner/results.ts";
+import { inTurn, naming } from "../../runner/rounds.ts";
+import { type Case, ROUNDS, type Run, type Suite } from "../../runner/suite.ts";
 import { ServerProcess } from "../../servers/process.ts";
 import type { Program } from "../../servers/programs.ts";
 import { MIB } from "../../servers/server.ts";
@@ -26,7 +26,9 @@ import {
 const MAXMEMORY_BYTES = 64 * MIB;
 const KEY_DIGITS = 8;
 const BATCH = 100;
-const READS = 100_000;
+/** The turns of a round, and those that a server needs to learn which keys are hot. */
+const TURNS = 4;
+const WARM_UP_TURNS = 15;
 const CONNECTIONS = 50;
 const DEEP_PIPELINE = 16;
 const ZIPF = 0.99;
@@ -54,11 +56,11 @@ const FORMS = {
 
 type Writes = readonly ReturnType<Form["write"]>[];
 
-/** Stores records until `countMax`, or the first refusal; returns how many. */
-function store(port: number, writes: Writes, countMax: number): number {
+/** Stores records until the first refusal; returns how many. */
+function store(port: number, writes: Writes): number {
   using generator = new Generator();
   let answered = 0;
-  let stored = countMax;
+  let stored = Infinity;
   const connection = generator.connect(port, {
     onReply(reply): void {
       if (reply.hasError && !reply.text.includes("OOM")) {
@@ -69,7 +71,7 @@ function store(port: number, writes: Writes, countMax: number): number {
     },
   });
   while (answered < stored) {
-    const end = Math.min(answered + BATCH, countMax);
+    const end = answered + BATCH;
     const commands: Command[] = [];
     for (let i = answered; i < end; i++) {
       const [name, ...rest] = writes[i % writes.length];
@@ -85,66 +87,80 @@ function store(port: number, writes: Writes, countMax: number): number {
   return stored;
 }
 
-/** The server's CPU time per read in microseconds, after as many reads to warm it up. */
-function readUs(
-  server: ServerProcess,
-  command: string,
-  keys: Variable,
+/** One way to read: its figure, its keys among `count`, its depth, and the reads of a turn. */
+type Reading = readonly [
+  figure: string,
+  keys: (count: number) => Variable,
   pipeline: number,
-  operations: number,
-): number {
-  using load = new Load([{ port: server.port }], {
-    variables: { n: { ...keys, digits: KEY_DIGITS } },
-    operations: [{
-      send: `${command} r:<n>`,
-      expect: command === "HGETALL" ? "*" : "$",
-    }],
-  }, { connections: CONNECTIONS, pipeline });
-  load.run({ operations });
-  const beforeUs = server.cpuUs();
-  load.run({ operations });
-  return (server.cpuUs() - beforeUs) / operations;
+  reads: number,
+];
+
+const zipfian = (count: number): Variable => ({ count, zipf: ZIPF });
+
+/** In this order, because uniform reads disturb the hot keys. */
+const READINGS: readonly Reading[] = [
+  ["pipelined read, µs", zipfian, DEEP_PIPELINE, 40_000],
+  ["read, µs", zipfian, 1, 10_000],
+  ["cold read, µs", (count) => ({ count }), DEEP_PIPELINE, 8_000],
+  ["hot read, µs", () => ({ count: HOT_KEYS }), DEEP_PIPELINE, 16_000],
+];
+
+/** A server that is full, and its figures so far. */
+interface Filled {
+  readonly server: ServerProcess;
+  readonly form: Form;
+  readonly count: number;
+  readonly figures: Record<string, number[]>;
 }
 
-async function measure(
+async function fill(
   run: Run,
+  stack: AsyncDisposableStack,
   program: Program,
-  writes: Writes,
-  read: string | undefined,
-): Promise<Figures> {
+  form: Form,
+  records: readonly Fields[],
+): Promise<Filled> {
   const maxmemory = Math.max(run.scaled(MAXMEMORY_BYTES), 8 * MIB);
-  await using server = await ServerProcess.start(program, [
-    "--maxmemory",
-    String(maxmemory),
-  ]);
+  const server = stack.use(
+    await ServerProcess.start(program, ["--maxmemory", String(maxmemory)]),
+  );
+  const writes = records.map(form.write);
   const beforeUs = server.cpuUs();
-  const count = store(server.port, writes, Infinity);
-  const figures = {
-    "records": count,
-    "write, µs": (server.cpuUs() - beforeUs) / count,
-  };
-  if (read === undefined) {
-    return { ...figures, residentMib: server.takePeakMib() };
+  const count = store(server.port, writes);
+  const writeUs = (server.cpuUs() - beforeUs) / count;
+  const figures = { "records": [count], "write, µs": [writeUs] };
+  return { server, form, count, figures };
+}
+
+/** Adds a figure of CPU time per read. The servers take short turns, after a warm-up. */
+function read(
+  run: Run,
+  filled: readonly Filled[],
+  [figure, keys, pipeline, reads]: Reading,
+): void {
+  using stack = new DisposableStack();
+  const operations = run.scaled(reads);
+  const sides = filled.map(({ server, form, count, figures }) => {
+    const load = stack.use(
+      new Load([{ port: server.port }], {
+        variables: { n: { ...keys(count), digits: KEY_DIGITS } },
+        operations: [{
+          send: `${form.read} r:<n>`,
+          expect: form === FORMS.hashes ? "*" : "$",
+        }],
+      }, { connections: CONNECTIONS, pipeline }),
+    );
+    load.run({ operations: WARM_UP_TURNS * operations });
+    return { server, load, costs: figures[figure] = Array(run.rounds).fill(0) };
+  });
+  for (let turn = 0; turn < run.rounds * TURNS; turn++) {
+    for (const { server, load, costs } of inTurn(sides, turn)) {
+      const beforeUs = server.cpuUs();
+      load.run({ operations });
+      const costUs = (server.cpuUs() - beforeUs) / operations;
+      costs[Math.floor(turn / TURNS)] += costUs / TURNS;
+    }
   }
-  const reads = run.scaled(READS);
-  const pipelinedUs = (keys: Variable): number =>
-    readUs(server, read, keys, DEEP_PIPELINE, 2 * reads);
-  // The first tier needs many reads to learn which keys are hot.
-  pipelinedUs({ count, zipf: ZIPF });
-  return {
-    ...figures,
-    "pipelined Zipfian read, µs": pipelinedUs({ count, zipf: ZIPF }),
-    "Zipfian read, µs": readUs(
-      server,
-      read,
-      { count, zipf: ZIPF },
-      1,
-      2 * reads,
-    ),
-    "cold read, µs": readUs(server, read, { count }, DEEP_PIPELINE, reads),
-    "hot read, µs": pipelinedUs({ count: HOT_KEYS }),
-    residentMib: server.takePeakMib(),
-  };
 }
 
 /** AiKv with the option, then without it, then the others. */
@@ -161,51 +177,54 @@ function recordsCase(
   run: Run,
   name: string,
   load: () => Fields[],
-  isRead: boolean,
+  readings: readonly Reading[],
+  forms: Readonly<Record<string, Form>> = FORMS,
 ): Case {
-  let records: Fields[] | undefined;
-  const sides = sidesOf(run);
-  const withJson = withModules({ ...run, programs: sides });
-  return scenario(
+  const programs = sidesOf(run);
+  const withJson = withModules({ ...run, programs });
+  return {
     name,
-    sides,
-    run.rounds,
-    async (program): Promise<RowFigures> => {
-      records ??= load();
-      const rows: Record<string, Figures> = {};
-      for (const [label, form] of Object.entries<Form>(FORMS)) {
-        const isText = form === FORMS.JSON && !withJson.includes(program);
-        rows[`${name} as ${label}`] = isText
-          ? rows[`${name} as strings`]
-          : await measure(
-            run,
-            program,
-            records.map(form.write),
-            isRead ? form.read : undefined,
+    async *measure(): AsyncIterable<Measured> {
+      const records = load();
+      for (const [label, form] of Object.entries(forms)) {
+        await using stack = new AsyncDisposableStack();
+        const filled: Filled[] = [];
+        for (const program of programs) {
+          const isText = form === FORMS.JSON && !withJson.includes(program);
+          const used = isText ? FORMS.strings : form;
+          filled.push(
+            await naming(
+              program,
+              () => fill(run, stack, program, used, records),
+            ),
           );
+        }
+        for (const reading of readings) read(run, filled, reading);
+        yield {
+          label: `${name} as ${label}`,
+          sides: filled.map(({ server, figures }, at) => ({
+            title: programs[at].title,
+            isPeer: programs[at].isPeer,
+            figures: { ...figures, residentMib: [server.takePeakMib()] },
+          })),
+        };
       }
-      return rows;
     },
-  );
+  };
 }
 
 export const COMPRESSION: Suite = {
   name: "compression",
   summary:
     "real records that fit in 64 MiB with `maxmemory-compression`, and reads of them",
-  rounds: 1,
+  rounds: ROUNDS,
   takes: ["scale", "modules"],
   cases: (run) => [
-    recordsCase(run, "packages", packages, true),
-    recordsCase(run, "definitions", definitions, false),
-    recordsCase(run, "characters", characters, false),
-    scenario("random", sidesOf(run), run.rounds, async (program) => ({
-      "random strings": await measure(
-        run,
-        program,
-        randomValues().map((value) => ["SET", value]),
-        "GET",
-      ),
-    })),
+    recordsCase(run, "packages", packages, READINGS),
+    recordsCase(run, "definitions", definitions, READINGS.slice(0, 2)),
+    recordsCase(run, "characters", characters, READINGS.slice(0, 2)),
+    recordsCase(run, "random", randomValues, READINGS.slice(0, 2), {
+      strings: { write: ({ value }) => ["SET", value], read: "GET" },
+    }),
   ],
 };

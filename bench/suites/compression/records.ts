@@ -60,9 +60,9 @@ export function characters(): Fields[] {
 }
 
 /** Values that do not compress, as long as the mean package record. */
-export function randomValues(): string[] {
+export function randomValues(): Fields[] {
   return Array.from(
     { length: RANDOM_VALUES },
-    () => randomBytes(RANDOM_VALUE_BYTES).toString("latin1"),
+    () => ({ value: randomBytes(RANDOM_VALUE_BYTES).toString("latin1") }),
   );
 }
