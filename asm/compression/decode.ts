@@ -16,6 +16,7 @@ import {
   SOURCES,
   SYMBOL_SHIFT,
   TABLE_SHIFT,
+  TABLES,
   tablesOf,
   transitions,
 } from "./dictionary";
@@ -24,6 +25,20 @@ const CODE_LENGTH: u32 = (1 << CONTEXT_SHIFT) - 1;
 const CONTEXT: u32 = 7 << CONTEXT_SHIFT;
 /** So many codes are in the 57 bits that one load gives at least. */
 const CODES_PER_LOAD: u32 = 5;
+
+/** Input of this length meets most cache lines of the tables. */
+const PREFETCH_BYTES_MIN: u32 = 96;
+/** Keeps the loads of `prefetch` alive. */
+const loaded: u32 = <u32>memory.data(4, 4);
+
+/** Each lookup depends on the one before it, so its cache misses could not overlap. */
+function prefetch(tables: u32): void {
+  let bits: u32 = 0;
+  for (let at = tables; at != tables + (TABLES << TABLE_SHIFT); at += 256) {
+    bits |= load<u32>(at) | load<u32>(at, 64) | load<u32>(at, 128) | load<u32>(at, 192);
+  }
+  store<u32>(loaded, bits);
+}
 
 /** The bits of the input from a position on. */
 // @ts-ignore: decorator
@@ -51,6 +66,7 @@ function entryAt(table: u32, bits: u64): u32 {
 export function decode(dictionary: Dictionary, ptr: u32, length: u32, target: u32, targetBytes: u32): bool {
   const tables = tablesOf(dictionary);
   const end = target + targetBytes;
+  if (length >= PREFETCH_BYTES_MIN) prefetch(tables);
   let table = tables;
   let position: u32 = 0;
   let out = target;

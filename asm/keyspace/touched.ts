@@ -4,10 +4,11 @@
  * listens. So no command handler has to say which keys it modified.
  */
 import { pagingIsOn } from "../paged/value";
+import { MARK_UNCHANGED, tierOn } from "../tier/state";
 import { changeLogKey, listening, observedChange, observedRemoval, READER_KEYS, READER_OBSERVERS } from "./change_log";
 import { touchChanged } from "./clock";
 import { markChanged } from "./cold";
-import { entryEpoch, entryKey, entryKeyLength, entryType, newEpoch, newMarks } from "./entry";
+import { entryEpoch, entryKey, entryKeyLength, entryMarks, entrySetMarks, entryType, newEpoch, newMarks } from "./entry";
 import { pagingNote } from "./paging_queue";
 import { READER_VERSIONS, slotVersionsTouch } from "./slot_versions";
 import { isReadingOnly } from "./snapshot_reading";
@@ -82,6 +83,7 @@ export function changed(db: u32, entry: u32): void {
 
 function changedAbovePool(db: u32, entry: u32): void {
   if (newMarks != 0) markChanged(entry, entry);
+  else if (tierOn) entrySetMarks(entry, entryMarks(entry) & ~MARK_UNCHANGED);
   pagingNote(db, entry);
 }
 

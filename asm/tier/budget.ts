@@ -16,7 +16,7 @@ import { tierDictionaryBytes } from "./packing";
 
 /** Shares of the limit: from which keys are compressed, of the reserve, and of a sample and of all dictionaries at most. */
 const TARGET_SHARE: f64 = 63.0 / 64;
-const RESERVE_SHARE: f64 = 1.0 / 8;
+const RESERVE_SHARE: f64 = 3.0 / 16;
 const LEARNING_SHARE: f64 = 1.0 / 16;
 /** Tables and client buffers can fill the reserve. So it doubles while fewer than one key in so many is hot. */
 const KEYS_PER_HOT_KEY: f64 = 48;

@@ -24,7 +24,7 @@ export function demote(db: u32, entry: u32, hash: u64): bool {
   // The snapshot may have passed its new place and not yet its old one.
   if (snapshotOn) snapshotKeep(db, entry);
   epochKeep(entry);
-  const length = recordMake(record, entry);
+  const length = recordMake(record, entry, hash);
   if (length == 0) return false;
   tierSetOn(true);
   if (!tierAdd(databaseDict(db), record, length, hash)) {

@@ -38,7 +38,7 @@ export function tierEstimateSaving(): f64 {
     let db: u32 = 0;
     for (; place >= <f64>databaseKeys(db); db++) place -= <f64>databaseKeys(db);
     const entry = databaseRandom(db);
-    if (hasRecordForm(entry) && entryUsage(entry) <= VALUE_BYTES_MAX) recordMake(record, entry);
+    if (hasRecordForm(entry) && entryUsage(entry) <= VALUE_BYTES_MAX) recordMake(record, entry, 0);
   }
   setProbing(false);
   sampleClose();

@@ -8,7 +8,8 @@
  * Only the current dictionary compresses. Any other is freed with its last payload.
  *
  * A key that was only read goes back without being compressed again: the latest payloads that
- * were unpacked are remembered in both forms, and `pack` compares bytes with them.
+ * were unpacked are remembered in both forms, and `packAgain` compares bytes with them.
+ * A collection that has not changed need not even be serialized.
  */
 import { bufferData, bufferFree, bufferReserve, bufferSetTemporary } from "../base/buffer";
 import { bytesEqual } from "../base/bytes";
@@ -36,6 +37,9 @@ export class Holding {
 /** The end of a remembered payload, whose plain and compressed bytes come before it. */
 @unmanaged
 export class Memo {
+  /** The key that has been made of it, or 0. */
+  hash: u64;
+  entry: u32;
   plainBytes: u32;
   label: u32;
 }
@@ -50,7 +54,7 @@ let packedBytes: u64 = 0;
 const stage: u32 = <u32>memory.data(STAGE_BYTES + ENCODE_SPARE_BYTES, 8);
 const largeStage: u32 = <u32>memory.data(16, 8);
 const memos: u32 = <u32>memory.data(MEMO_BYTES, 8);
-let memosEnd: u32 = 0;
+export let memosEnd: u32 = 0;
 /** Where the bytes are that the last `pack` has made. */
 export let packed: u32 = 0;
 /** The number of a retired dictionary whose records are to be compressed again (repacking.ts), or 0. */
@@ -154,13 +158,40 @@ export function packingForget(): void {
   memosEnd = 0;
 }
 
+// @ts-ignore: decorator
+@inline
+function memoBefore(end: u32): Memo {
+  return changetype<Memo>(end - offsetof<Memo>());
+}
+
+/** Where a memo begins, with its plain bytes. */
+export function memoStart(memo: Memo): u32 {
+  return changetype<u32>(memo) - labelBytes(memo.label) - memo.plainBytes;
+}
+
+/** An entry has been made of the payload that was remembered last. */
+export function memoSetOwner(entry: u32, hash: u64): void {
+  const memo = memoBefore(memos + memosEnd);
+  memo.entry = entry;
+  memo.hash = hash;
+}
+
+/** The latest memo of that entry; at address 0 if there is none. */
+export function memoOf(entry: u32, hash: u64): Memo {
+  for (let end = memos + memosEnd; end != memos; end = memoStart(memoBefore(end))) {
+    const memo = memoBefore(end);
+    if (memo.entry == entry && memo.hash == hash) return memo;
+  }
+  return changetype<Memo>(0);
+}
+
 /** The label of these bytes if they have just been unpacked, or else 0. Sets `packed`. */
 export function packAgain(ptr: u32, length: u32): u32 {
   for (let end = memos + memosEnd; end != memos;) {
-    const memo = changetype<Memo>(end - offsetof<Memo>());
-    packed = changetype<u32>(memo) - labelBytes(memo.label);
-    end = packed - memo.plainBytes;
-    if (memo.plainBytes == length && bytesEqual(end, ptr, length)) return memo.label;
+    const memo = memoBefore(end);
+    end = memoStart(memo);
+    packed = end + memo.plainBytes;
+    if (memo.plainBytes == length && (end == ptr || bytesEqual(end, ptr, length))) return memo.label;
   }
   return 0;
 }
@@ -203,7 +234,8 @@ export function unpackAndRemember(label: u32, from: u32, to: u32, length: u32): 
   memory.copy(memos + memosEnd, to, length);
   memory.copy(memos + memosEnd + length, from, labelBytes(label));
   memosEnd += bytes;
-  const memo = changetype<Memo>(memos + memosEnd - offsetof<Memo>());
+  const memo = memoBefore(memos + memosEnd);
+  memo.entry = 0;
   memo.plainBytes = length;
   memo.label = label;
 }

@@ -3,20 +3,22 @@
  * commands never see the second tier. Whether the key stays is decided after the command
  * (balance.ts), from the list of arrivals kept here.
  */
-import { isSecondFull, RECORD_BYTES_MAX } from "./state";
+import { isSecondFull, MARK_UNCHANGED, RECORD_BYTES_MAX } from "./state";
 import { CAP_DATA, memoryCap, memoryRecap, memoryUncap } from "../base/memory";
 import { attach } from "../keyspace/attach";
 import { expiryMs } from "../keyspace/clock";
 import { databaseDict } from "../keyspace/database";
-import { entryKey, entryKeyLength } from "../keyspace/entry";
+import { entryKey, entryKeyLength, entrySetMarks } from "../keyspace/entry";
 import { epochKeep } from "../keyspace/epochs";
 import { expiresAt, expiresCount, expiresWhenAt } from "../keyspace/expires";
 import { STILL_MS } from "../keyspace/slot_states";
 import { snapshotKeep, snapshotOn } from "../keyspace/snapshot";
 import { undoResume, undoSuspend } from "../keyspace/undo";
+import { pagingIsOn } from "../paged/value";
 import { entryIsSet } from "../types/set/tag";
 import { hostFailed } from "./host";
 import { hashSlotOf, tableOf, tierOf, tierRemove, tierTrim } from "./keys";
+import { memoSetOwner, memosEnd } from "./packing";
 import { recordBlockBytes, recordDue, recordHash, recordIsTimed } from "./record";
 import { entryFreeNow, recordEntry } from "./record_value";
 import { NEVER, Segment, segmentFind, segmentLoad, segmentSchedule, slotIsLive, slotRead } from "./segment";
@@ -88,6 +90,7 @@ function promote(db: u32, key: u32, length: u32, hash: u64): u32 {
 
 /** The entry of a key that the first tier does not have, or 0. Throws when out of memory. */
 export function tierFind(db: u32, key: u32, length: u32, hash: u64): u32 {
+  const memosBefore = memosEnd;
   // An empty key may have any address.
   const entry = promote(db, length == 0 ? found : key, length, hash);
   if (entry == 0) return 0;
@@ -98,6 +101,11 @@ export function tierFind(db: u32, key: u32, length: u32, hash: u64): u32 {
     arrival.hash = hash;
     arrival.entry = entry;
     arrival.db = db;
+    // Changes are marked only while paging is on (keyspace/touched.ts). A snapshot may have unpacked others.
+    if (memosEnd > memosBefore && pagingIsOn && !snapshotOn) {
+      memoSetOwner(entry, hash);
+      entrySetMarks(entry, MARK_UNCHANGED);
+    }
   }
   return entry;
 }

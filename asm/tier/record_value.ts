@@ -30,9 +30,19 @@ import { entryIsDocument } from "../types/json/tag";
 import { valueFree } from "../types/value";
 import { blockNew, blockRead, HANDLE_BYTES } from "./blocks";
 import { compress, isCompressing, isProbing } from "./learning";
-import { LABEL_BYTES, labelBytes, labelRetain, packed, packingTidy, unpackAndRemember, unpackBlock } from "./packing";
+import {
+  LABEL_BYTES,
+  labelBytes,
+  labelRetain,
+  memoOf,
+  memoStart,
+  packed,
+  packingTidy,
+  unpackAndRemember,
+  unpackBlock,
+} from "./packing";
 import { isFlat, MARK_BLOCK, MARK_PACKED, MARK_TIMED, payloadBytes, payloadOf, recordLabel, storedOf } from "./record";
-import { KEY_BYTES_MAX, MARK_RECORD } from "./state";
+import { KEY_BYTES_MAX, MARK_RECORD, MARK_UNCHANGED } from "./state";
 
 /** Whether an entry can become a record. */
 export function hasRecordForm(entry: u32): bool {
@@ -40,7 +50,7 @@ export function hasRecordForm(entry: u32): bool {
 }
 
 /** Writes the record of an entry to `record`, and returns its length; 0 when out of memory, or while `isProbing`. */
-export function recordMake(record: u32, entry: u32): u32 {
+export function recordMake(record: u32, entry: u32, hash: u64): u32 {
   const headBytes = entryBody(entry) - entry;
   const isPlain = isFlat(entry) && !isCompressing;
   const copiedBytes = isPlain ? headBytes + entryBodyBytes(entry) : headBytes;
@@ -54,6 +64,10 @@ export function recordMake(record: u32, entry: u32): u32 {
   entrySetMarks(record, MARK_RECORD | (fieldMs != 0 ? MARK_TIMED : 0));
   store<u32>(body, entryLength(entry));
   store<i64>(body, fieldMs, 8);
+  if (entryMarks(entry) & MARK_UNCHANGED) {
+    const memo = memoOf(entry, hash);
+    if (changetype<u32>(memo) != 0) return putPayload(record, memoStart(memo), memo.plainBytes);
+  }
   if (entryIsString(entry)) return putPayload(record, valuePtr(entry), load<u32>(entryBody(entry), 4));
   if (entryIsDocument(entry)) return putText(record, jsonText(entry));
   // A snapshot's pending output is in the same buffer.
