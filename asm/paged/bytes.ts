@@ -24,6 +24,7 @@ import {
 import { hostPageFailed, PAGE_CORRUPT } from "./host";
 import { treeInsert, treeUpdate } from "./insert";
 import { pagedTree, TREE_KEY_32, treePageBytes } from "./layout";
+import { treeRemove } from "./remove";
 import { SAVING_SLOT, scratchFree, scratchTake } from "./scratch";
 import { pagedNew, treeInit } from "./value";
 const LEAF_SHIFT: u32 = 12;
@@ -145,12 +146,18 @@ function lengthWithoutTrailingZeros(ptr: u32, length: u32): u32 {
   return length;
 }
 
-/** Writes within one chunk. Zeros do not make its record longer. */
+/** Writes within one chunk. Its record ends with the last byte that is not zero, so a filter that is emptied shrinks. */
 function writeChunk(paged: u32, chunk: u64, within: u32, source: u32, length: u32): void {
   const stored = seekChunk(paged, chunk);
   const significant = lengthWithoutTrailingZeros(source, length);
-  const end = significant == 0 ? stored : max<u32>(stored, within + significant);
-  if (end <= within) return;
+  if (significant == 0 && within >= stored) return;
+  if (significant == 0 && within + length >= stored) {
+    const kept = lengthWithoutTrailingZeros(cursorValue(cursor), within);
+    if (kept == 0) treeRemove(cursor);
+    else treeUpdate(cursor, kept);
+    return;
+  }
+  const end = within + length >= stored ? within + significant : stored;
   const bytes = stored == 0 ? treeInsert(cursor, chunk, 0, 0, end) : treeUpdate(cursor, end);
   if (within > stored) memory.fill(bytes + stored, 0, within - stored);
   memory.copy(bytes + within, source, min<u32>(length, end - within));

@@ -10,7 +10,6 @@ import {
   AGING_ROUNDS,
   BASELINE_ROUND,
   type Engine,
-  ENGINES,
   isMaintaining,
   LSM_MAXMEMORY_MIB,
   maintenanceOf,
@@ -33,10 +32,17 @@ const HEAP_GROWTH_BYTES_MAX = 768 * 1024;
 /** Time for one run of the cron, and for the slices of work that follow it. */
 const PAUSE_MS = 150;
 
-const SETTINGS: Record<Engine, string> = {
-  memory: "appendonly yes",
-  lsm:
+/** The engine and the settings of each server that ages. */
+const SERVERS: Record<string, readonly [Engine, string]> = {
+  "the memory engine": ["memory", "appendonly yes"],
+  "the lsm engine": [
+    "lsm",
     `storage-engine lsm\nmaxmemory ${LSM_MAXMEMORY_MIB}mb\nlsm-paging-threshold 2kb`,
+  ],
+  "all keys compressed": [
+    "memory",
+    "appendonly yes\nfirst-tier-size 1\nmaxmemory-compression yes",
+  ],
 };
 
 /** The fields of INFO that are sizes of tables. */
@@ -73,8 +79,8 @@ function sizesIn(info: string): Figures {
 }
 
 /** Returns the function that runs the next round. Sizes are the largest after any step. */
-async function begin(world: World, engine: Engine) {
-  const server = await world.start("server", SETTINGS[engine]);
+async function begin(world: World, engine: Engine, settings: string) {
+  const server = await world.start("server", settings);
   const admin = await server.connect();
   const info = async (sections: string) =>
     String(await send(admin, `INFO ${sections}`));
@@ -131,11 +137,11 @@ function limitOf(name: string, third = 0): number {
   return GROWTH_MAX * Math.max(third, TABLE_ENTRIES_MIN);
 }
 
-for (const engine of ENGINES) {
-  Deno.test(`nothing grows in twenty turnovers of all data and tables, with the ${engine} engine`, () =>
+for (const [name, [engine, settings]] of Object.entries(SERVERS)) {
+  Deno.test(`nothing grows in twenty turnovers of all data and tables, with ${name}`, () =>
     simulate(async (world) => {
       using tables = new LargeTables();
-      const runRound = await begin(world, engine);
+      const runRound = await begin(world, engine, settings);
       const measured: Figures[] = [];
       for (let round = 1; round <= AGING_ROUNDS; round++) {
         const isMeasured = round === BASELINE_ROUND || round === AGING_ROUNDS;
