@@ -32,6 +32,7 @@ import {
   PACKED_BYTES_MAX,
   PACKED_BYTES_MIN,
   packingForget,
+  tierDictionaries,
   tierDictionaryBytes,
   tierPlainBytes,
 } from "./packing";
@@ -139,7 +140,9 @@ export function sampleClose(): void {
 export function learningStep(): bool {
   if (state != TRAINING) return false;
   if (!trainingStep(currentDictionary())) return true;
-  const hasRoom = !hasCurrent() || tierDictionaryBytes() < min<f64>(dictionaryBytesMax, tierPlainBytes() * DICTIONARY_SHARE);
+  // Only a retired dictionary can be freed to make room.
+  const hasRoom = !hasCurrent() || tierDictionaries() == 1 ||
+    tierDictionaryBytes() < min<f64>(dictionaryBytesMax, tierPlainBytes() * DICTIONARY_SHARE);
   const isBetter = <f64>training.newBytes * BETTER_FACTOR < <f64>training.rivalBytes;
   const isAdopted = isBetter && hasRoom && hasFreeNumber();
   if (isBetter && !isAdopted) chooseUnwanted();
