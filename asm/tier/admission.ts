@@ -9,9 +9,9 @@ import { random32 } from "../keyspace/random";
 
 /** One in so many uses admits a key by chance. */
 const ODDS: u32 = 32;
-const ODDS_WITH_GHOSTS: u32 = 512;
+const ODDS_WITH_GHOSTS: u32 = 1024;
 /** The table has a place for so many bytes of the memory limit. */
-const LIMIT_BYTES_PER_GHOST: f64 = 16384;
+const LIMIT_BYTES_PER_GHOST: f64 = 49152;
 const GHOSTS_MIN: f64 = 64;
 const GHOSTS_MAX: u32 = 131072;
 

@@ -18,7 +18,8 @@ import { tierDictionaryBytes } from "./packing";
 const TARGET_SHARE: f64 = 63.0 / 64;
 const RESERVE_SHARE: f64 = 3.0 / 16;
 const LEARNING_SHARE: f64 = 1.0 / 16;
-/** Tables and client buffers can fill the reserve. So it doubles while fewer than one key in so many is hot. */
+/** Tables and client buffers can fill the reserve. So it is larger while fewer than one key in so many is hot. */
+const LARGE_RESERVE_SHARE: f64 = 1.0 / 4;
 const KEYS_PER_HOT_KEY: f64 = 48;
 const SAMPLE_BYTES_MIN: f64 = 32 * 1024;
 const SAMPLE_BYTES_MAX: f64 = 1024 * 1024;
@@ -78,7 +79,7 @@ export function surplusBytes(): f64 {
   const bytes = hotBytes();
   if (isYielding) return bytes;
   const usual = limitBytes * RESERVE_SHARE;
-  return bytes - min<f64>(bytes > usual && hasFewHotKeys() ? 2 * usual : usual, reserveBytesMax);
+  return bytes - min<f64>(bytes > usual && hasFewHotKeys() ? limitBytes * LARGE_RESERVE_SHARE : usual, reserveBytesMax);
 }
 
 /** Whether keys leave for compression, or are being probed for it. A probe that is due begins. */

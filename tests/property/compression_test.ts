@@ -302,6 +302,87 @@ checkedWorld(
   },
 );
 
+/** Commands that make a key, read it and change it. */
+const USES: Record<string, (key: string, fields: Fields) => Command[]> = {
+  string: (key, fields) => [
+    ["SET", key, JSON.stringify([fields, fields.id.endsWith("0") && fields])],
+    ["GET", key],
+    ["GETRANGE", key, "5", "50"],
+    ["HGETALL", key],
+    ["APPEND", key, fields.id],
+  ],
+  table: (key, fields) => [
+    ["HSET", key, "7", "-300", ...Object.entries(fields).flat()],
+    ["HGETALL", key],
+    ["HGET", key, "7"],
+    ["HGET", key, "id"],
+    ["HGET", key, "none"],
+    ["HMGET", key, "id", "7"],
+    ["GET", key],
+    ["HINCRBY", key, "7", "1"],
+    ["HEXPIREAT", key, "4000000000", "FIELDS", "1", "id"],
+    ["HPERSIST", key, "FIELDS", "1", "id"],
+  ],
+  listpack: (key, fields) =>
+    USES.table(
+      key,
+      Object.fromEntries(
+        Object.entries(fields).map(([name, text]) => [name, text.slice(0, 60)]),
+      ),
+    ),
+  document: (key, fields) => [
+    WRITES.documents(key, fields),
+    ...[[], ["."], ["$"], ["$.id"], ["x"]].map((
+      path,
+    ) => ["JSON.GET", key, ...path]),
+    ["JSON.STRAPPEND", key, "$.id", '"x"'],
+  ],
+  list: (key, fields) => [
+    ["RPUSH", key, ...Object.values(fields)],
+    ["LRANGE", key, "0", "-1"],
+    ["LLEN", key],
+    ["LSET", key, "0", fields.id],
+  ],
+};
+
+checkedWorld(
+  "reads and changes of compressed keys get the replies of a server without a limit",
+  async (world) => {
+    const { random } = world;
+    const record = recordsOf(random);
+    const kinds = Object.values(USES);
+    const uses = (n: number) => kinds[n % kinds.length](`key:${n}`, record());
+    const keys = 7000;
+    const writes = times(keys, (n) => uses(n)[0]);
+    const commands = times(3000, (): Command[] => {
+      const n = random.integer(0, keys - 1);
+      const some = times(random.integer(1, 2), () => {
+        const expiry = ["EXPIREAT", `key:${n}`, "4100000000"];
+        return random.pick([...uses(n).slice(1), expiry]);
+      });
+      return random.chance(0.2) ? [["MULTI"], ...some, ["EXEC"]] : some;
+    });
+    const inOrder = (reply) =>
+      Array.isArray(reply) ? reply.map(inOrder).sort() : String(reply);
+    const results = [];
+    for (const settings of [`${PLAIN}maxmemory 0\n`, COMPRESSED]) {
+      const node = await world.start(`node${results.length}`, settings);
+      assert.equal(await fill(node, (n) => writes[n], keys), keys);
+      const replies = [];
+      for (let at = 0; at < commands.length; at += BATCH) {
+        const batch = commands.slice(at, at + BATCH).flat();
+        replies.push(...await pipeline(node, batch));
+      }
+      assert.equal(
+        await field(node, "aikv_compression_saved_bytes") > LIMIT_BYTES / 4,
+        settings === COMPRESSED,
+      );
+      results.push([replies.map(inOrder), await node.digest()]);
+    }
+    assert.deepEqual(results[1], results[0]);
+  },
+);
+
 checkedWorld(
   "MEMORY DOCTOR estimates the saving while compression is off, and keeps no dictionary",
   async (world) => {

@@ -23,6 +23,7 @@ import {
   hashFoundView,
   valueLength,
 } from "./hash";
+import { hashAllInTier, hashGetInTier } from "./in_tier";
 import { hashEntriesMax } from "./limits";
 import {
   hashAllReply,
@@ -50,6 +51,7 @@ import {
 } from "../../commands/lane_common";
 import { argWord } from "../../commands/lane_words";
 import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
+import { compressionPays } from "../../tier/learning";
 import { TYPE_HASH } from "./tag";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
@@ -66,6 +68,7 @@ function findHashToRead(): u32 {
 
 function laneHget(): bool {
   if (frameArgc != 3) return false;
+  if (compressionPays && hashGetInTier()) return true;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
   if (entry == KEY_ABSENT) replyNull();
@@ -84,7 +87,7 @@ function laneHmget(): bool {
 }
 
 function laneHgetall(): bool {
-  return laneAll(REPLY_FIELDS | REPLY_VALUES);
+  return compressionPays && frameArgc == 2 && hashAllInTier() || laneAll(REPLY_FIELDS | REPLY_VALUES);
 }
 
 /** HGETALL, HKEYS and HVALS; `what` is as for `hashAllReply`. */

@@ -65,7 +65,8 @@ import { areLive, areLiveToWrite, recordExpiry, timeAhead, unixTimeAhead } from 
 import { argWord, WORD_EX, WORD_KEEPTTL, WORD_NX, WORD_PX, WORD_PXAT, WORD_XX } from "../../commands/lane_words";
 import { stringRangeReply, stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
-import { peekedStore, peekedTouch, tierPeek } from "../../tier/in_place";
+import { peekedPayload, peekedStore, peekedTouch, tierPeek } from "../../tier/in_place";
+import { payloadBytes, recordLabel } from "../../tier/record";
 import { tierOn } from "../../tier/state";
 
 /** `stringReply`, without a call for a string in the entry's own block. */
@@ -76,19 +77,20 @@ function replyString(entry: u32): void {
   else stringReply(entry);
 }
 
-/** GET of a short string that stays in the second tier; false if it is not one. */
+/** GET of a short or compressed string that stays in the second tier; false if it is not one. */
 function getInTier(): bool {
-  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), false);
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), TYPE_STRING, false);
   if (record == 0) return false;
   peekedTouch();
   countLookup(true);
-  replyString(record);
+  if (recordLabel(record) == 0) replyString(record);
+  else replyBulk(peekedPayload(), payloadBytes(record));
   return true;
 }
 
 /** The same for a plain SET. */
 function setInTier(): bool {
-  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), true);
+  const record = tierPeek(laneDb, argPtr(1), argLength(1), laneKeyHash(), TYPE_STRING, true);
   if (record == 0 || !stringOverwriteRecord(laneDb, record, argPtr(2), argLength(2))) return false;
   peekedStore();
   propagate();
