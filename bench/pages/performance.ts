@@ -81,6 +81,11 @@ const BLOCKS: readonly Block[] = [
     figures: ["residentMib", "RSS per key, bytes"],
   },
   {
+    suite: "compression",
+    workloads: ["packages", "definitions", "characters", "random"],
+    figures: ["records", "read, µs", "pipelined read, µs"],
+  },
+  {
     suite: "startup",
     workloads: ["idle"],
     figures: ["startMs", "CPU to start, ms", "residentMib"],
