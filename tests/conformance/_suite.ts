@@ -96,6 +96,9 @@ function withChosen(directive: string): string {
     ...chosenTierOptions(),
     "io-threads": chosenIoThreads(),
   }).filter(([, value]) => value !== undefined);
+  if (directive === "first-tier-size 1") {
+    chosen.push(["maxmemory-compression", "yes"]);
+  }
   return [...chosen.map((pair) => pair.join(" ")), directive].join("\n");
 }
 
