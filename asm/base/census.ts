@@ -12,7 +12,7 @@ import {
   freePages,
   KIND_RUN,
   KIND_SLAB,
-  pageTable,
+  info,
   slabPages,
   wilderness,
 } from "./memory";
@@ -32,7 +32,7 @@ export function memoryCensus(out: u32): void {
   }
   const large = out + (CLASS_COUNT << 4);
   for (let page: u32 = 1; page < wilderness; page++) {
-    const entry = pageTable + (page << 4);
+    const entry = info(page);
     const kind = <u32>load<u8>(entry);
     if (kind == KIND_SLAB) {
       const row = out + (<u32>load<u8>(entry, 1) << 4);

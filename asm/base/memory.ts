@@ -4,19 +4,8 @@
  * Memory is cut into 64 KiB pages (the WASM page). Blocks of up to 8 KiB come
  * from one-page slabs of equal slots, and larger ones from slabs of up to seven
  * pages that their slots fill exactly. A block of two or more whole pages is a
- * run. A slot has no header: the page table below tells its size, so a 56-byte
- * entry costs 56 bytes.
- *
- *   page table entry, 16 bytes, one a page, at PAGE_TABLE + page * 16
- *   +0  u8   kind      KIND_* below
- *   +1  u8   class     size class of a slab; of a run, RUN_* below
- *   +2  u16  used      slots in use in a slab; free page: see `dirty_pages.ts`
- *   +4  u32  free      slab: first free slot (each holds the next), 0 = none
- *                      run (allocated or free): length in pages
- *   +8  u16  next      list link, a page number, 0 = end
- *   +10 u16  prev      list link
- *   +12 u16  fresh     slots handed out at least once; the rest is untouched
- *   +14 u16  back      pages back to the head of a slab of several pages
+ * run. A slot has no header: the page table (page_table.ts) tells its size, so a
+ * 56-byte entry costs 56 bytes.
  *
  * `size_classes.ts` has the sizes of blocks. `usedBytes` counts slots, exactly.
  *
@@ -35,6 +24,7 @@
  */
 import { dirtyClear, dirtyMark } from "./dirty_pages";
 import { injectsFailure } from "./memory_faults";
+import { classHeads, info, isDraining, pageTableInit, slabListPush, slabListRemove, slabListReturn } from "./page_table";
 import {
   blockBytes,
   CLASS_COUNT,
@@ -48,6 +38,7 @@ import {
   tightBlockBytes,
 } from "./size_classes";
 
+export { classHeads, info, slabListPush } from "./page_table";
 export { blockBytes, CLASS_COUNT, classBytes, PAGE_SHIFT, slabPages, tightBlockBytes } from "./size_classes";
 
 // @ts-ignore: declared by the host
@@ -81,7 +72,6 @@ export const RUN_BINS: u32 = 17;
 /** Free runs from this length on are sure to hold a slab of any class. */
 const LARGE_RUN_PAGES: u32 = 16;
 
-export let pageTable: u32 = 0;
 /** First page that may be handed out. */
 export let firstPage: u32 = 0;
 /** First page never handed out yet; all behind it is untouched zeroes. */
@@ -103,8 +93,6 @@ let failedBytes: f64 = 0;
 let largeFreePages: u32 = 0;
 /** Slabs kept although none of their slots is in use. */
 export let emptySlabs: u32 = 0;
-/** Heads (page numbers) of the lists of slabs that have a free slot. */
-export let classHeads: u32 = 0;
 /** Heads (page numbers) of the free runs, by log2 of their length. */
 export let runHeads: u32 = 0;
 
@@ -118,17 +106,10 @@ let usedPeak: u64 = 0;
 /** Bytes of the runs that are RUN_TEMPORARY. */
 export let temporaryBytes: u64 = 0;
 
-// @ts-ignore: decorator
-@inline
-export function info(page: u32): u32 {
-  return pageTable + (page << 4);
-}
-
 /** Must be called once before anything else. Calling it again is an error. */
 export function memoryInit(): void {
   const base = (<u32>__heap_base + 63) & ~63;
-  pageTable = base;
-  classHeads = base + (PAGES_MAX + 1) * 16;
+  pageTableInit(base, PAGES_MAX + 1);
   runHeads = classHeads + CLASS_COUNT * 4;
   const end = runHeads + RUN_BINS * 4;
   firstPage = (end + PAGE_BYTES - 1) >> PAGE_SHIFT;
@@ -428,22 +409,15 @@ function slabNew(cls: u32, size: u32): u32 {
   return page;
 }
 
-export function slabListPush(cls: u32, page: u32): void {
-  const head = classHeads + (cls << 2);
-  const next = load<u32>(head);
-  store<u16>(info(page), <u16>next, 8);
-  store<u16>(info(page), 0, 10);
-  if (next != 0) store<u16>(info(next), <u16>page, 10);
-  store<u32>(head, page);
-}
-
-function slabListRemove(cls: u32, page: u32): void {
-  const entry = info(page);
-  const next = <u32>load<u16>(entry, 8);
-  const prev = <u32>load<u16>(entry, 10);
-  if (prev != 0) store<u16>(info(prev), <u16>next, 8);
-  else store<u32>(classHeads + (cls << 2), next);
-  if (next != 0) store<u16>(info(next), <u16>prev, 10);
+/** The slab to use in place of one that is draining: another or a new one, unless that one is new itself. */
+function slabBeside(cls: u32, size: u32, drained: u32): u32 {
+  if (<u32>load<u16>(info(drained), 12) != slabCapacity(size)) return drained;
+  let page = drained;
+  while (page != 0 && isDraining(page)) page = <u32>load<u16>(info(page), 8);
+  if (page != 0) slabListRemove(cls, page);
+  else if ((page = slabNew(cls, size)) == 0) return drained;
+  slabListPush(cls, page);
+  return page;
 }
 
 // @ts-ignore: decorator
@@ -459,7 +433,7 @@ function slabAlloc(size: u32): u32 {
     page = slabNew(cls, size);
     if (page == 0) return 0;
     slabListPush(cls, page);
-  }
+  } else if (isDraining(page)) page = slabBeside(cls, size, page);
   const entry = info(page);
   let ptr = load<u32>(entry, 4);
   if (ptr != 0) {
@@ -495,7 +469,7 @@ function slabFree(ptr: u32, page: u32): void {
   const left = load<u16>(entry, 2) - 1;
   store<u16>(entry, left, 2);
   used -= size;
-  if (full) slabListPush(cls, page);
+  if (full) slabListReturn(cls, page);
   // The last slab of a class stays while there is memory, so that one block
   // taken and given back in a loop does not rebuild it each time.
   if (left != 0) return;

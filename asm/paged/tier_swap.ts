@@ -32,7 +32,7 @@ export function tierSwapConfigure(bytesMax: f64): void {
 export function tierSwapPut(page: u32, length: u32): u32 {
   if (tieredBytes() >= tierBytesMax) return 0;
   // Reading a page back must need no memory.
-  const label = isCompressing && length <= STAGE_BYTES ? compress(page, length, 0) : 0;
+  const label = isCompressing && length <= STAGE_BYTES ? compress(page, length, 0, false) : 0;
   if (isProbing) return 0;
   const handle = blockNew(offsetof<SwappedPage>(), label == 0 ? page : packed, label == 0 ? length : labelBytes(label));
   if (handle == 0) return 0;

@@ -21,6 +21,7 @@ import {
   usedBytes,
   wilderness,
 } from "../base/memory";
+import { setDraining } from "../base/page_table";
 import { memoryCounted } from "../base/temporary";
 import { coldOn } from "../keyspace/cold";
 import { databaseDict, databasesAll } from "../keyspace/database";
@@ -53,12 +54,13 @@ import {
   isLearning,
   isSampling,
   learningStep,
+  PAYING_RATIO,
   sampleBegin,
   sampleClose,
   sampleProgress,
   setProbing,
 } from "./learning";
-import { hasCurrent, packingForget } from "./packing";
+import { hasCurrent, packingForget, tierPlainBytes } from "./packing";
 import { convertGrown, convertPiece, oldFormStep, pagingIsStarted, pagingStart, pagingStop, pagingTidy } from "./paging";
 import { arrivalCount, arrivalTake } from "./promote";
 import { isFlat, recordHash } from "./record";
@@ -73,11 +75,14 @@ const FREE_SHARE_URGENT: f64 = 0.05;
 const WATCHED_SHARE: f64 = 0.5;
 /** A first tier below this size is emptied before every command. */
 const EAGER_BYTES: f64 = 1024 * 1024;
-/** Above the target of compression by this share, a command pays all that it has added. */
+/** Above the target of compression by this share or these bytes, a command pays all that it has added. */
 const URGENT_SHARE: f64 = 1.0 / 8;
+const URGENT_BYTES: f64 = 16 * 1024 * 1024;
 
 /** A command demotes so many bytes for each that it has added. */
 const DEBT_FACTOR: f64 = 1.25;
+/** With compression, the same for the growth of both tiers: a demoted key frees only a part of its bytes. */
+const COMPRESSION_DEBT_FACTOR: f64 = DEBT_FACTOR / (1 - PAYING_RATIO);
 /** Unless it is urgent, it demotes at most so many bytes, in so many steps. */
 const DEBT_BYTES_MAX: f64 = 128 * 1024;
 const STEPS_MAX: u32 = 256;
@@ -100,6 +105,7 @@ const RETURNED_BYTES_MAX: f64 = 8 * 1024;
 /** The share of the memory limit that the pages which compression has freed may take before they are released. */
 const DIRTY_SHARE: f64 = 1.0 / 32;
 const DIRTY_BYTES_MIN: f64 = 4 * 1024 * 1024;
+const COMPRESSED_DIRTY_BYTES_MAX: f64 = 16 * 1024 * 1024;
 
 let secondBytesMax: f64 = 0;
 /** The size of the first tier that a test has chosen, or 0. */
@@ -110,6 +116,8 @@ let watchedBytes: u64 = u64.MAX_VALUE;
 /** The bytes of the heap after the last balance, and those that commands have yet to demote. */
 let lastBytes: f64 = 0;
 let debtBytes: f64 = 0;
+/** The bytes of both tiers after the last balance. */
+let lastTotalBytes: f64 = 0;
 /** The bytes of the heap when no key could leave, or 0. */
 let stuckAtBytes: f64 = 0;
 /** Bytes of pages that are to leave before the next key. */
@@ -276,7 +284,8 @@ function compressionStep(): bool {
 
 /** Releases the pages that compression has freed, or they would be resident beside the second tier. */
 function releaseDirty(): void {
-  if (memoryDirty() > max<f64>(targetBytes() * DIRTY_SHARE, DIRTY_BYTES_MIN)) hostRelease(true);
+  const bytes = max<f64>(targetBytes() * DIRTY_SHARE, DIRTY_BYTES_MIN);
+  if (memoryDirty() > min<f64>(bytes, COMPRESSED_DIRTY_BYTES_MAX)) hostRelease(true);
 }
 
 /** One step against an excess of either kind. */
@@ -325,6 +334,18 @@ function demoteAll(): void {
   if (pagingIsOn) pagesDemote(Infinity);
 }
 
+function noteBalanced(): void {
+  lastBytes = heapBytes();
+  lastTotalBytes = heapBytes() + tieredBytes();
+}
+
+/** The bytes to demote for what has been added since then. Loaded keys may have gone straight to the second tier. */
+function addedDebtBytes(): f64 {
+  const forHeap = max<f64>(heapBytes() - lastBytes, 0) * DEBT_FACTOR;
+  if (!isCompressing || pressureBytes() <= 0) return forHeap;
+  return max<f64>(forHeap, (heapBytes() + tieredBytes() - lastTotalBytes) * COMPRESSION_DEBT_FACTOR);
+}
+
 function balance(): void {
   if (undoOpen) return;
   if (arrivalCount != 0) settleArrivals();
@@ -335,8 +356,8 @@ function balance(): void {
   if (isEager()) return demoteAll();
   if (excess > 0) {
     const isUrgent = missingBytes(FREE_SHARE_URGENT) > 0 || heapBytes() > tierFirstMax() * 1.25 ||
-      pressureBytes() > targetBytes() * URGENT_SHARE;
-    debtBytes = min<f64>(debtBytes + max<f64>(heapBytes() - lastBytes, 0) * DEBT_FACTOR, excess);
+      pressureBytes() > min<f64>(targetBytes() * URGENT_SHARE, URGENT_BYTES);
+    debtBytes = min<f64>(debtBytes + addedDebtBytes(), excess);
     if (!isUrgent) debtBytes = min<f64>(debtBytes, DEBT_BYTES_MAX);
     const goal = heapBytes() - debtBytes;
     const spares = missingBytes(FREE_SHARE_LOW) <= 0;
@@ -348,7 +369,7 @@ function balance(): void {
     debtBytes = heapBytes() - goal;
     if (isCompressing) releaseDirty();
   }
-  lastBytes = heapBytes();
+  noteBalanced();
   if (isCompressing) watchedBytes = usedBytes() + <u64>max<f64>(-pressureBytes() - (isFirstFull ? 0 : nearBytes()), 0);
 }
 
@@ -365,7 +386,7 @@ export function tierWork(steps: u32): bool {
   if (isCompressing) balance();
   else tierBalance();
   if (learningStep()) return true;
-  if (isCompressing && tieredBytes() == 0 && !isNearlyFull()) budgetFlushed();
+  if (isCompressing && tierPlainBytes() == 0 && !isNearlyFull()) budgetFlushed();
   if (tierConvert()) return true;
   convertGrown();
   pagingTidy();
@@ -375,6 +396,7 @@ export function tierWork(steps: u32): bool {
   while (excessBytes() > 0 && excessStep(missingBytes(FREE_SHARE_LOW) <= 0)) {
     if (--steps == 0 || conversionIsDue()) return true;
   }
+  setDraining(0, 0);
   if (!isCompressing) return false;
   budgetSettled();
   return repackingStep();
@@ -390,7 +412,7 @@ export function tierCompress(goalBytes: f64): bool {
   const hasWorked = surplusBytes() > 0 && mayCompress() && (tierConvert() || compressionStep());
   if (hasWorked) releaseDirty();
   else budgetExceeded(memoryCounted() - goalBytes);
-  lastBytes = heapBytes();
+  noteBalanced();
   watchedBytes = 0;
   return hasWorked;
 }
@@ -412,6 +434,6 @@ export function tierMakeRoom(bytes: f64): bool {
     if (memoryDirty() > DIRTY_BYTES_MAX) hostRelease(true);
   }
   setFullness(isFirstFull, !hasRoom());
-  lastBytes = heapBytes();
+  noteBalanced();
   return tierDemotions() != before || tieredBytes() > tieredBefore;
 }

@@ -163,13 +163,14 @@ function watch(bytes: u32, packedBytes: u32): void {
 
 /**
  * Offers a payload that is stored with `headBytes` more. Returns the label of its compressed
- * form (packing.ts), or 0 if it is to be stored as it is or `isProbing`.
+ * form (packing.ts), or 0 if it is to be stored as it is or `isProbing`. One that
+ * `isReturning` after a read teaches nothing, because its dictionary stays.
  */
-export function compress(ptr: u32, length: u32, headBytes: u32): u32 {
+export function compress(ptr: u32, length: u32, headBytes: u32, isReturning: bool): u32 {
   let label = isProbing ? 0 : packAgain(ptr, length);
-  // Such payloads count too, or a sample of reads would consist of those that do not compress.
   const mayShrink = label != 0 || length >= PACKED_BYTES_MIN && length <= PACKED_BYTES_MAX && !looksRandom(ptr, length);
   if (mayShrink && label == 0 && !isProbing) label = pack(ptr, length);
+  if (isReturning && !isProbing) return label;
   if (state == WATCHING) watch(headBytes + length, headBytes + (label == 0 ? length : labelBytes(label) + LABEL_BYTES));
   else if (state == SAMPLING) {
     const counted = min<u32>(length, SAMPLED_BYTES_MAX);

@@ -27,6 +27,9 @@ const NUMBERS: u32 = 256;
 /** The compressed form of a payload up to this size needs no allocation. */
 export const STAGE_BYTES: u32 = 16384;
 const MEMO_BYTES: u32 = 32768;
+/** Payloads may grow when they lose their dictionary. So an unwanted one has at most this part of all, or so few. */
+const UNWANTED_DIVISOR: u32 = 32;
+const UNWANTED_PAYLOADS_MIN: u32 = 256;
 
 @unmanaged
 export class Holding {
@@ -48,6 +51,7 @@ const holdings: u32 = <u32>memory.data(NUMBERS * 8, 8);
 let current: u32 = 0;
 let dictionaries: u32 = 0;
 let dictionariesBytes: u32 = 0;
+let allPayloads: u32 = 0;
 let plainBytes: u64 = 0;
 let packedBytes: u64 = 0;
 
@@ -64,10 +68,10 @@ export function setUnwanted(number: u32): void {
   unwanted = number;
 }
 
-/** Makes the retired dictionary with the fewest payloads the unwanted one, unless there is one. */
+/** Makes the retired dictionary with the fewest payloads the unwanted one, unless there is one or it has many. */
 export function chooseUnwanted(): void {
   if (unwanted != 0) return;
-  let fewest = u32.MAX_VALUE;
+  let fewest = allPayloads / UNWANTED_DIVISOR + UNWANTED_PAYLOADS_MIN;
   for (let number: u32 = 1; number < NUMBERS; number++) {
     const payloads = holdingOf(number).payloads;
     if (number == current || payloads == 0 || payloads >= fewest) continue;
@@ -208,6 +212,7 @@ export function pack(ptr: u32, length: u32): u32 {
 /** A payload that had `length` bytes has been stored with this label. */
 export function labelRetain(label: u32, length: u32): void {
   holdingOf(label).payloads++;
+  allPayloads++;
   plainBytes += <u64>length;
   packedBytes += <u64>(labelBytes(label) + LABEL_BYTES);
 }
@@ -215,6 +220,7 @@ export function labelRetain(label: u32, length: u32): void {
 /** That payload is gone. */
 export function labelRelease(label: u32, length: u32): void {
   if (holdingOf(label).payloads-- == 0) unreachable();
+  allPayloads--;
   plainBytes -= <u64>length;
   packedBytes -= <u64>(labelBytes(label) + LABEL_BYTES);
   freeIfUnused(labelNumber(label));

@@ -102,10 +102,8 @@ export function tierFind(db: u32, key: u32, length: u32, hash: u64): u32 {
     arrival.entry = entry;
     arrival.db = db;
     // Changes are marked only while paging is on (keyspace/touched.ts). A snapshot may have unpacked others.
-    if (memosEnd > memosBefore && pagingIsOn && !snapshotOn) {
-      memoSetOwner(entry, hash);
-      entrySetMarks(entry, MARK_UNCHANGED);
-    }
+    if (pagingIsOn) entrySetMarks(entry, MARK_UNCHANGED);
+    if (memosEnd > memosBefore && !snapshotOn) memoSetOwner(entry, hash);
   }
   return entry;
 }

@@ -44,6 +44,9 @@ import {
 import { isFlat, MARK_BLOCK, MARK_PACKED, MARK_TIMED, payloadBytes, payloadOf, recordLabel, storedOf } from "./record";
 import { KEY_BYTES_MAX, MARK_RECORD, MARK_UNCHANGED } from "./state";
 
+/** Whether the entry of `recordMake` has only been read since its promotion. */
+let isReturning: bool = false;
+
 /** Whether an entry can become a record. */
 export function hasRecordForm(entry: u32): bool {
   return entryKeyLength(entry) <= KEY_BYTES_MAX && !entryIsPaged(entry);
@@ -52,6 +55,7 @@ export function hasRecordForm(entry: u32): bool {
 /** Writes the record of an entry to `record`, and returns its length; 0 when out of memory, or while `isProbing`. */
 export function recordMake(record: u32, entry: u32, hash: u64): u32 {
   const headBytes = entryBody(entry) - entry;
+  isReturning = (entryMarks(entry) & MARK_UNCHANGED) != 0;
   const isPlain = isFlat(entry) && !isCompressing;
   const copiedBytes = isPlain ? headBytes + entryBodyBytes(entry) : headBytes;
   memory.copy(record, entry, copiedBytes);
@@ -64,7 +68,7 @@ export function recordMake(record: u32, entry: u32, hash: u64): u32 {
   entrySetMarks(record, MARK_RECORD | (fieldMs != 0 ? MARK_TIMED : 0));
   store<u32>(body, entryLength(entry));
   store<i64>(body, fieldMs, 8);
-  if (entryMarks(entry) & MARK_UNCHANGED) {
+  if (isReturning) {
     const memo = memoOf(entry, hash);
     if (changetype<u32>(memo) != 0) return putPayload(record, memoStart(memo), memo.plainBytes);
   }
@@ -96,7 +100,7 @@ function putText(record: u32, text: u32): u32 {
 function putPayload(record: u32, ptr: u32, length: u32): u32 {
   let at = payloadOf(record);
   if (!isFlat(record)) store<u32>(entryBody(record), length, 4);
-  const label = isCompressing ? compress(ptr, length, at - record) : 0;
+  const label = isCompressing ? compress(ptr, length, at - record, isReturning) : 0;
   if (isProbing) return 0;
   if (label != 0) {
     entrySetMarks(record, entryMarks(record) | MARK_PACKED);

@@ -4,6 +4,7 @@
  * slabs become free for other sizes, and the second tier's segments are met in order.
  */
 import { PAGE_SHIFT, wilderness } from "../base/memory";
+import { setDraining } from "../base/page_table";
 import { databaseDict, databaseKeys, databasesAll } from "../keyspace/database";
 import { entryIsPaged, entryMarks, entrySetMarks } from "../keyspace/entry";
 import { entryUsage } from "../keyspace/entry_value";
@@ -15,11 +16,14 @@ import { tierPrepareFor } from "./ahead";
 import { BLOCK_BYTES_MAX } from "./blocks";
 import { demote } from "./demote";
 import { slotsEnd } from "./keys";
+import { isCompressing } from "./learning";
 import { convert, isConvertible } from "./paging";
 import { isFlat, recordHash } from "./record";
 import { converting, MARK_REFERENCED } from "./state";
 
 const WINDOWS_SHIFT: u32 = 3;
+/** A window's pages stay resident until the hand has passed. With compression, that is beyond the memory limit. */
+const COMPRESSED_WINDOW_PAGES_MAX: u32 = 16 * 1024 * 1024 >> PAGE_SHIFT;
 /** A step gathers about so many entries, whose cache misses overlap, from at most so many buckets. */
 const BATCH: u32 = 16;
 const BATCH_ROOM: u32 = 128;
@@ -73,7 +77,7 @@ function nextWindow(mayRise: bool): bool {
     windowEnd = 0;
   }
   windowStart = windowEnd;
-  windowEnd += (wilderness >> WINDOWS_SHIFT) + 1;
+  windowEnd += min<u32>((wilderness >> WINDOWS_SHIFT) + 1, isCompressing ? COMPRESSED_WINDOW_PAGES_MAX : wilderness + 1);
   db = slot = position = 0;
   return mayFindMore;
 }
@@ -109,6 +113,13 @@ function gather(dict: u32): u32 {
   return count;
 }
 
+/** Keeps new blocks away from the window, and from the slabs around it in which its values have blocks too. */
+function drainWindow(): void {
+  const pages = windowEnd - windowStart;
+  const start = windowStart - min<u32>(windowStart, 2 * pages);
+  setDraining(start, windowEnd + pages - start);
+}
+
 /** Converts or demotes a value of so many bytes; false if it stays. */
 function move(entry: u32, bytes: f64): bool {
   if (bytes > 1 && isConvertible(entry, bytes)) return convert(db, entry, bytes);
@@ -123,6 +134,7 @@ export function victimsStep(spares: bool, mayRise: bool): bool {
   if (!mayRise) valueBytesMax = VALUE_BYTES_FIRST;
   const dict = nextDict();
   if (dict == 0) return nextWindow(mayRise);
+  if (isCompressing && windowEnd != u32.MAX_VALUE) drainWindow();
   const start = position;
   const end = batch + (gather(dict) << 2);
   let marks: u32 = 0;

@@ -180,11 +180,11 @@ function recordsCase(
   readings: readonly Reading[],
   forms: Readonly<Record<string, Form>> = FORMS,
 ): Case {
-  const programs = sidesOf(run);
-  const withJson = withModules({ ...run, programs });
   return {
     name,
     async *measure(): AsyncIterable<Measured> {
+      const programs = sidesOf(run);
+      const withJson = withModules({ ...run, programs });
       const records = load();
       for (const [label, form] of Object.entries(forms)) {
         await using stack = new AsyncDisposableStack();
