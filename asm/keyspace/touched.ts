@@ -83,7 +83,7 @@ export function changed(db: u32, entry: u32): void {
 
 function changedAbovePool(db: u32, entry: u32): void {
   if (newMarks != 0) markChanged(entry, entry);
-  else if (tierOn) entrySetMarks(entry, entryMarks(entry) & ~MARK_UNCHANGED);
+  else if (tierOn && entryMarks(entry) == MARK_UNCHANGED) entrySetMarks(entry, 0);
   pagingNote(db, entry);
 }
 

@@ -5,7 +5,7 @@ import { HEADROOM_SHIFT } from "../base/memory";
 export const MARK_RECORD: u32 = 0x8000;
 /** The reference bit of CLOCK. */
 export const MARK_REFERENCED: u32 = 0x4000;
-/** Of an entry only: it has neither changed nor been looked up again since its promotion. */
+/** The only mark of an entry that has neither changed nor been looked up again since its promotion. In a record, the bit is MARK_BLOCK. */
 export const MARK_UNCHANGED: u32 = 0x1000;
 
 /** The first tier's share of the heap that data may take. The rest is for single commands and fragmentation. */
