@@ -112,6 +112,7 @@ for (const [form, write] of Object.entries(WRITES)) {
       const digest = await node.digest();
       await node.call("SAVE");
       await restart(node);
+      assert(await field(node, "used_memory") < 1.15 * LIMIT_BYTES);
       await world.run(1000);
       await assertFits(node);
       assert.equal(await node.digest(), digest);
@@ -150,6 +151,7 @@ checkedWorld(
     await world.run(10_000);
     assert.equal(await target.call("DBSIZE"), count);
     await assertFits(target);
+    assert.equal(await field(source, "aikv_compression_dictionaries"), 0);
   },
 );
 
@@ -172,6 +174,24 @@ checkedWorld(
     const promotions = await field(node, "aikv_tier_promotions");
     await read();
     assert.equal(await field(node, "aikv_tier_promotions"), promotions);
+  },
+);
+
+checkedWorld(
+  "reads of keys of several dictionaries train no other, and evict nothing",
+  async (world) => {
+    const node = await world.start("node", COMPRESSED);
+    const kinds = times(2, () => recordsOf(world.random));
+    const count = await fill(
+      node,
+      (n) => ["RPUSH", `key:${n}`, ...Object.values(kinds[+(n > 6000)]())],
+    );
+    await node.call("UNLINKMATCH", "key:*00");
+    await node.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+    const dictionaries = await field(node, "aikv_compression_dictionaries");
+    await fill(node, (n) => ["LLEN", `key:${n % count}`], 3 * count);
+    assert(await field(node, "aikv_compression_dictionaries") <= dictionaries);
+    await assertFits(node);
   },
 );
 

@@ -5,9 +5,9 @@ import { stripSource } from "../_source_text.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Exports through which tests make memory scarce, or look at the state of the core. */
+/** Exports through which tests make memory scarce, look at the state of the core, or reach its codec. */
 const FOR_TESTS =
-  /^(?:memoryLimitPages|memoryFailAfter|nextExpiry|stringViewPtr|\w+Check)$/;
+  /^(?:memoryLimitPages|memoryFailAfter|nextExpiry|stringViewPtr|tier(?:En|De)code|\w+Check)$/;
 
 /** All words in some folders, comments left out: templates hold code, too. */
 function wordsOf(folders: readonly string[], skipped: RegExp): string[] {
