@@ -133,7 +133,8 @@ export class Meter {
    */
   async #settle(): Promise<number> {
     const info = (): Promise<Info> => this.#server.info("memory", "lsm");
-    const isOver = (now: Info): boolean => now.used_memory > now.maxmemory;
+    const isOver = (now: Info): boolean =>
+      now.used_memory - now.mem_not_counted_for_evict > now.maxmemory;
     const startUs = this.#cpuUs();
     const first = await info();
     if (first.lsm_checkpoint_in_progress) {
