@@ -92,7 +92,8 @@ export class Meter {
 
   /**
    * Replaces the hot values, and measures each operation on all of them in turn. A measurement
-   * that `isPatient` waits after the write until the server is idle, and repeats slow operations too.
+   * that `isPatient` repeats slow operations too, and waits until the server is idle after the write
+   * and between operations: a large reply makes the LSM engine shrink its cache in the background.
    */
   async measure(value: Value, hot: number, isPatient = false): Promise<Point> {
     this.#server.takePeakMib();
@@ -116,6 +117,7 @@ export class Meter {
       "edit": this.#costUs(value.edit, isPatient),
     };
     for (const [name, operation] of Object.entries(value.others)) {
+      if (isPatient) await this.#server.untilIdle();
       costs[name] = this.#costUs(operation, isPatient);
     }
     const mib = this.#server.takePeakMib() - this.#baseMib;
