@@ -86,8 +86,9 @@ export function progressLine(row: Measured): string {
     .filter((part) => part !== "").join("; ");
 }
 
+/** Some figures, such as the records that fit, are measured only once. */
 function roundsOf({ sides }: Row): number {
-  return Object.values(sides[0].figures)[0].length;
+  return Math.max(...Object.values(sides[0].figures).map((all) => all.length));
 }
 
 /** The sides and the origin of rows that differ at most in their number of rounds. */
