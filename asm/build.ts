@@ -65,6 +65,8 @@ const FLAGS = [
   "--enable",
   "bulk-memory",
   "--importMemory",
+  // Every instance gets a new memory, so the files need not hold the zeros of static buffers.
+  "--zeroFilledMemory",
   // Nothing stands where a pointer to nothing leads: it reads as empty.
   "--memoryBase",
   "1024",
