@@ -521,7 +521,7 @@ redisTest(
   ["prlimit", node.path],
 );
 
-/** Reads and searches a document of 991 levels. */
+/** Reads and searches a document of 991 levels. A search for a name would skip texts that lack it. */
 const WITH_SMALL_STACK = `
   import { open } from "${PACKAGE}/aikv.cjs";
   const db = await open();
@@ -530,7 +530,7 @@ const WITH_SMALL_STACK = `
   const failure = (call) => call.then(() => "done", (error) => error.message);
   console.log([
     await failure(db.call("JSON.RESP", "j")),
-    await failure(db.call("JSON.DEL", "j", "$[?@..x]")),
+    await failure(db.call("JSON.DEL", "j", "$[?@..[1]]")),
     await db.call("JSON.ARRLEN", "j"),
   ].join());
 `;

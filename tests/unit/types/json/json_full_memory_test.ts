@@ -42,7 +42,9 @@ Deno.test("on a full heap, documents are read and shrunk, and an edit that finds
     const node = await startSmall(world, "node", 32);
     await node.call("JSON.SET", "k", "$", padded(100_000));
     await fill(node, 100_000);
-    const longer = `"${"y".repeat(400_000)}"`;
+    // Small pieces fit into the pages that are too few for a slab of such strings.
+    const free = Number(await node.info("aikv_free_pages_bytes"));
+    const longer = `"${"y".repeat(free + 400_000)}"`;
     await assert.rejects(node.call("JSON.STRAPPEND", "k", ".s", longer), isOom);
     assert.equal(await node.call("JSON.STRLEN", "k", ".s"), 100_000);
     assert.equal(await node.call("JSON.DEL", "k", "$..gone"), 1);
