@@ -11,11 +11,13 @@ export {
   LsmUnusable,
   NAME_AT,
   RemoteTables,
+  RenewedTables,
   repairReport,
   repairStore,
   restore,
   serveTables,
   StoredKeys,
+  type TablesInstance,
   WholeFile,
 } from "./lsm/mod.ts";
 export type {

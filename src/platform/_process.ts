@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import os from "node:os";
 import process from "node:process";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { getHeapStatistics } from "node:v8";
 import { memoryLimitBytes } from "./_memory_limit.ts";
+import { collectGarbage } from "./collector.ts";
 import type { Platform } from "../base/platform.ts";
 
 /** Ticks a second in which Linux counts the time of threads. */
@@ -13,7 +13,6 @@ const TICKS_PER_SECOND = 100;
 
 /** The implementation of {@linkcode Platform.process}. */
 export class NodeProcess {
-  #collect: (() => void) | undefined = undefined;
   /** The last reading. */
   #residentBytes: number | undefined = undefined;
 
@@ -37,8 +36,7 @@ export class NodeProcess {
   }
 
   collectGarbage(): void {
-    this.#collect ??= findCollector();
-    this.#collect();
+    collectGarbage();
   }
 
   cpuSeconds(): ReturnType<Platform["process"]["cpuSeconds"]> {
@@ -103,23 +101,5 @@ function threadSeconds(): { user: number; system: number } {
   } catch {
     const { user, system } = process.cpuUsage();
     return { user: user / 1e6, system: system / 1e6 };
-  }
-}
-
-/** V8 shows its collector to contexts that are made after it was asked to. */
-function findCollector(): () => void {
-  const { Bun, gc } = globalThis as {
-    Bun?: { gc(isSynchronous: boolean): void };
-    gc?(): void;
-  };
-  if (Bun !== undefined) return () => Bun.gc(true);
-  if (gc !== undefined) return gc;
-  try {
-    setFlagsFromString("--expose-gc");
-    const collect = runInNewContext("gc");
-    setFlagsFromString("--no-expose-gc");
-    return collect;
-  } catch {
-    return () => {};
   }
 }

@@ -14,6 +14,7 @@ export { LocalTables, type Pause } from "./local_tables.ts";
 export { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
 export type { RecoveryReport } from "./recovery.ts";
 export { type Line, RemoteTables, serveTables } from "./remote_tables.ts";
+export { RenewedTables, type TablesInstance } from "./renewed_tables.ts";
 export { type RepairResult, repairStore } from "./repair.ts";
 export { repairReport } from "./repair_report.ts";
 export type { Entry, Scan } from "./scan.ts";

@@ -10,7 +10,7 @@ const ALLOCATED_SHARE = 0.9;
 /** Data get this share of a small `maxmemory`, up to so many bytes, whatever else needs. */
 const DATA_SHARE_MIN = 1 / 2;
 const DATA_SHARE_BYTES_MAX = 192 * MIB;
-/** Indexes, queries and trees take from the memory for data, but leave this share of it. */
+/** Indexes and queries take from the memory for data, but leave this share of it. */
 const DATA_KEPT_SHARE = 1 / 4;
 /** Search indexes cache their pages in up to this share of it. */
 const SEARCH_SHARE = 1 / 2;
