@@ -4,6 +4,7 @@
  * but may still be compiling. A warm one has run as long as the old one, and was emptied.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { fill, KEY, keys, strings } from "../../load/data.ts";
 import type { Figures, Measured } from "../../runner/results.ts";
 import { inTurn } from "../../runner/rounds.ts";
@@ -32,6 +33,8 @@ const ALL_SCALE = 2;
 const ALL = "everything";
 const MASS_DELETION_KEYS = 100_000;
 const FORM_MS = 5;
+/** V8 shrinks an idle heap within this time. During the mass deletion, only the others have been idle. */
+const IDLE_MS = 25_000;
 
 const ENGINE_LABELS: Readonly<Record<Engine, string>> = {
   memory: "memory engine",
@@ -63,8 +66,11 @@ function deleteEnMasse({ scaled }: Run, { port }: Server): void {
   fill(port, { send: `DEL ${KEY}`, variables: keys(count), each: ["key"] });
 }
 
-/** For each server, the geometric mean of the CPU times of all forms, and its memory afterwards. */
-async function runEveryCommand(servers: readonly Server[]): Promise<Figures[]> {
+/** For each server, the geometric mean of the CPU times of all forms, and its memory after a pause. */
+async function runEveryCommand(
+  { scaled }: Run,
+  servers: readonly Server[],
+): Promise<Figures[]> {
   // The forms need the command table, which takes a second to load.
   const { FORMS } = await import("../commands/forms.ts");
   const times = new Map(servers.map((server) => [server, [] as number[]]));
@@ -78,6 +84,7 @@ async function runEveryCommand(servers: readonly Server[]): Promise<Figures[]> {
       passes.deleteFixture();
     }
   }
+  await sleep(Math.min(IDLE_MS, scaled(IDLE_MS)));
   return servers.map((server) => ({
     residentMib: server.residentBytes() / MIB,
     cpuUs: geometricMean(times.get(server)!),
@@ -110,7 +117,7 @@ async function* measure(
   deleteEnMasse(run, old.server);
   yield row(
     "Every command after that and a mass deletion",
-    await runEveryCommand(all.map(({ server }) => server)),
+    await runEveryCommand(run, all.map(({ server }) => server)),
   );
 }
 
