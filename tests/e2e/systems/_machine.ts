@@ -13,8 +13,18 @@ export async function makeDisk(folder, disk, size) {
   await outputOf(["mke2fs", "-q", "-t", "ext4", "-d", folder, disk, size]);
 }
 
-/** Boots from a disk, and cuts the power when `isDone` says so of a line of the console. */
+/**
+ * Boots from a disk, and cuts the power when `isDone` says so of a line of the console. On a busy
+ * host, the emulated kernel can hang before it starts `init`, so a boot that has printed nothing
+ * is repeated once.
+ */
 export async function runUntil(disk, parameters, isDone) {
+  let { hasEnded, text } = await boot(disk, parameters, isDone);
+  if (text === "") ({ hasEnded, text } = await boot(disk, parameters, isDone));
+  assert(hasEnded, text || "the machine printed nothing");
+}
+
+async function boot(disk, parameters, isDone) {
   const machine = new Deno.Command("qemu-system-x86_64", {
     args: [
       ...["-nodefaults", "-nic", "none", "-display", "none", "-no-reboot"],
@@ -56,5 +66,5 @@ export async function runUntil(disk, parameters, isDone) {
     clearTimeout(timer);
     await machine.status;
   }
-  assert(hasEnded, text);
+  return { hasEnded, text };
 }

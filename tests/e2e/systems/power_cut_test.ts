@@ -16,6 +16,7 @@ const CUTS = wholeNumberIn("AIKV_TEST_ROUNDS", 1) ?? 20;
 const ENGINES = ["memory", "lsm"];
 
 const INIT = `#!/busybox sh
+/busybox echo booted
 /busybox mount -t proc proc /proc
 exec /node /writer.cjs
 `;
