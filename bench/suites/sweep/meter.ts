@@ -149,15 +149,17 @@ export class Meter {
 
   #costUs(operation: Operation, isPatient: boolean): number {
     let times = this.#hot;
-    let us = this.#repeat(operation, times);
-    while (us < BATCH_US_MIN && times < BATCH_OPERATIONS) {
-      times *= BATCH_GROWTH;
-      us = this.#repeat(operation, times);
-    }
-    const batchesUs = [us];
-    while ((isPatient || us < BATCHES_US_MAX) && batchesUs.length < BATCHES) {
-      batchesUs.push(this.#repeat(operation, times));
-      us += batchesUs.at(-1)!;
+    let batchesUs: number[] = [];
+    const hasTime = (): boolean =>
+      isPatient || batchesUs.reduce((sum, us) => sum + us, 0) < BATCHES_US_MAX;
+    while (batchesUs.length < BATCHES && hasTime()) {
+      const us = this.#repeat(operation, times);
+      batchesUs.push(us);
+      // Any batch can show that they are too short, because the first one may have been cold.
+      if (us < BATCH_US_MIN && times < BATCH_OPERATIONS) {
+        times *= BATCH_GROWTH;
+        batchesUs = [];
+      }
     }
     return median(batchesUs) / times;
   }
