@@ -43,9 +43,10 @@ const TRAINING: u32 = 2;
 
 /** Compression pays if keys and values shrink to this share. */
 export const PAYING_RATIO: f64 = 0.7;
-/** The data have drifted if the ratio has grown by this factor. A new dictionary must beat the current one by that. */
+/** The data have drifted if the ratio has grown by this factor. */
 const DRIFT_FACTOR: f64 = 1.15;
-const BETTER_FACTOR: f64 = 1.08;
+/** A new dictionary must beat the current one by this. Less is often a passing run of similar values, and reads are slower with many. */
+const BETTER_FACTOR: f64 = 1.25;
 /** The ratio is measured over so many samples' worth of bytes. Without drift, at most so many such windows pass between samples. */
 const WINDOW_SAMPLES: f64 = 2;
 const WINDOW_BYTES_MIN: f64 = 64 * 1024;
