@@ -2,7 +2,7 @@
  * A dictionary: sample content that matches may refer to, and the Huffman codes of its format.
  * Values carry no tables of their own, which is what makes short ones small and fast.
  *
- *   block     Dictionary | TABLES decoding tables | content | 16 spare bytes
+ *   block     Dictionary | TABLES decoding tables | content | COPY_BYTES spare
  *   encoder   TABLES × SYMBOLS codes, u32 | buckets of long hashes, 4 × u16 | short hashes, u16
  *   decoding table   for the next CODE_BITS_MAX bits, u16: bits 0-3 the length of the code,
  *                    4-6 the next context, 7-15 the symbol
@@ -13,6 +13,7 @@
  *   0-255     a literal
  *   256-287   a match of 4 to 35 bytes
  *   288-309   a longer match: two symbols a doubling, and extra bits
+ *   310       16 to 79 lowercase hexadecimal digits: six bits for their number, and four for each
  *
  * A match is followed by its source, in the code of the table SOURCES:
  *
@@ -40,12 +41,15 @@ export const MATCH_BYTES_MIN: u32 = 4;
 export const FIRST_MATCH: u32 = 256;
 export const FIRST_LONG_MATCH: u32 = 288;
 export const LAST_MATCH: u32 = 309;
+export const HEX_DIGITS: u32 = 310;
+export const HEX_DIGITS_MIN: u32 = 16;
+export const HEX_COUNT_BITS: u32 = 6;
 export const FIRST_DISTANCE: u32 = 256;
 export const LAST_DISTANCE: u32 = 271;
 export const ESCAPE: u32 = SYMBOLS - 1;
 export const ESCAPED_BITS: u32 = 9;
 
-/** The contexts. The first is that of a value's start, too. */
+/** The contexts. The first is also that of a value's start, and behind HEX_DIGITS. */
 export const AFTER_MATCH: u32 = 0;
 const AFTER_DIGIT: u32 = 1;
 const AFTER_HEX_PAIR: u32 = 2;
@@ -61,7 +65,8 @@ export const TABLE_SHIFT: u32 = CODE_BITS_MAX + 1;
 export const SYMBOL_SHIFT: u32 = 7;
 export const CONTEXT_SHIFT: u32 = 4;
 const CODES_BYTES: u32 = TABLES * SYMBOLS * 4;
-const SPARE_BYTES: u32 = 16;
+/** A match is copied in steps of so many bytes, so the last step may read behind the content. */
+export const COPY_BYTES: u32 = 48;
 /** The bits of the lowercase vowels, from "a" on. */
 const VOWELS: u32 = 0x104111;
 
@@ -118,7 +123,7 @@ export function shortBucket(encoder: u32, hashBits: u32, word: u64): u32 {
 export function dictionaryNew(contentBytes: u32): Dictionary {
   if (contentBytes == 0 || contentBytes > CONTENT_BYTES_MAX) unreachable();
   const log = 32 - clz(contentBytes - 1 | 255);
-  const blockBytes = contentOf(changetype<Dictionary>(0)) + contentBytes + SPARE_BYTES;
+  const blockBytes = contentOf(changetype<Dictionary>(0)) + contentBytes + COPY_BYTES;
   const encoderBytes = CODES_BYTES + (12 << log - 2);
   const block = allocBuffer(blockBytes);
   const encoder = allocBuffer(encoderBytes);

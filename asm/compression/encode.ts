@@ -9,6 +9,9 @@ import {
   FIRST_DISTANCE,
   FIRST_LONG_MATCH,
   FIRST_MATCH,
+  HEX_COUNT_BITS,
+  HEX_DIGITS,
+  HEX_DIGITS_MIN,
   longBucket,
   MATCH_BYTES_MIN,
   shortBucket,
@@ -69,11 +72,38 @@ function putSymbol(table: u32, symbol: u32, extra: u32, extraBits: u32): void {
   }
 }
 
+/** Whether the 16 bytes here are lowercase hexadecimal digits. */
+// @ts-ignore: decorator
+@inline
+function areHexDigits(ptr: u32): bool {
+  const bytes = v128.load(ptr);
+  const digits = i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(0x30)), i8x16.splat(10));
+  return i8x16.all_true(v128.or(digits, i8x16.lt_u(i8x16.sub(bytes, i8x16.splat(0x61)), i8x16.splat(6))));
+}
+
+/** Writes the hexadecimal digits that begin here, unless the room ends, and returns their end. */
+function putHexDigits(context: u32, from: u32, to: u32): u32 {
+  const countMax = min<u32>(to - from, HEX_DIGITS_MIN + (1 << HEX_COUNT_BITS) - 1);
+  let count = HEX_DIGITS_MIN;
+  while (count != countMax && areHexDigits(from + count + 1 - HEX_DIGITS_MIN)) count++;
+  putSymbol(context, HEX_DIGITS, count - HEX_DIGITS_MIN, HEX_COUNT_BITS);
+  for (let i: u32 = 0; i < count && !writer.isCounting && writer.at <= writer.end; i++) {
+    const digit = <u32>load<u8>(from + i);
+    putBits((digit & 15) + (digit >> 6) * 9, 4);
+  }
+  return from + count;
+}
+
 /** Writes literals until the room ends, and returns the context behind them. */
 function putLiterals(from: u32, to: u32): u32 {
   let context = AFTER_MATCH;
-  for (; from != to && writer.at <= writer.end; from++) {
-    const literal = <u32>load<u8>(from);
+  while (from != to && writer.at <= writer.end) {
+    if (to - from >= HEX_DIGITS_MIN && areHexDigits(from)) {
+      from = putHexDigits(context, from, to);
+      context = AFTER_MATCH;
+      continue;
+    }
+    const literal = <u32>load<u8>(from++);
     putSymbol(context, literal, 0, 0);
     context = <u32>load<u8>(transitions + (context << 8 | literal));
   }

@@ -56,6 +56,11 @@ class Codec {
   }
 }
 
+function hexDigits(random: SeededRandom, count: number): Buffer {
+  const text = Buffer.from(random.bytes(count)).toString("hex");
+  return Buffer.from(text.slice(0, count));
+}
+
 /** Values of known phrases, digits, noise, runs and repeats of themselves. */
 function valuesOf(random: SeededRandom): (bytes: number) => Buffer {
   const phrases = times(
@@ -74,6 +79,7 @@ function valuesOf(random: SeededRandom): (bytes: number) => Buffer {
       const piece = random.pickWeighted<() => Buffer>([
         [20, () => random.pick(phrases)],
         [2, () => Buffer.from(Buffer.from(random.bytes(16)).toString("hex"))],
+        [2, () => hexDigits(random, random.integer(1, 200))],
         [1, () => Buffer.from(random.bytes(random.integer(1, 40)))],
         [
           1,
@@ -127,6 +133,11 @@ for (const [size, settings] of Object.entries(SETTINGS)) {
       for (
         const plain of [
           ...lengths.map(value),
+          ...times(200, (n) => hexDigits(random, n + 1)),
+          // The neighbors of the digits in ASCII end a run.
+          ...[..."/:`gAF"].map((other) =>
+            hexDigits(random, 60).fill(other, 20, 21)
+          ),
           Buffer.alloc(VALUE_BYTES_MAX),
           Buffer.from(random.bytes(70_000)),
         ]
