@@ -32,6 +32,7 @@ import { argLength, argPtr, frameArgc, frameBase, frameSetCount } from "../resp/
 import { laneDb, laneDbSet, laneHashSet } from "./lane_common";
 import { entryOperations } from "../types/table";
 import { tierLookAhead } from "../tier/ahead";
+import { tierKeys } from "../tier/keys";
 import { tierOn } from "../tier/state";
 
 /** So many commands are looked at together: about what a processor waits for at once. */
@@ -60,6 +61,13 @@ let lookedUntil: u32 = 0;
 
 /** Bytes read ahead go there: no compiler may find out that nobody wants them. */
 const unwanted: u32 = <u32>memory.data(4, 4);
+
+/** Whether a database is too large for the processor's caches. With compression, most keys are in the second tier. */
+// @ts-ignore: decorator
+@inline
+function hasManyKeys(db: u32): bool {
+  return dictCount(databaseDict(db)) >= KEYS_MIN || tierOn && tierKeys(db) >= <f64>KEYS_MIN;
+}
 
 /** Forgets what was parsed: there is other input. */
 // @ts-ignore: decorator
@@ -231,7 +239,7 @@ function readAhead(at: u32, hash: u64, bucket: u32): u32 {
 /** Looks for the keys at arguments `first`, `first + step`… of the command in the frame. */
 export function lookForKeys(first: u32, step: u32): void {
   if (frameArgc <= first + step) return;
-  if (dictCount(databaseDict(laneDb)) < KEYS_MIN) return;
+  if (!hasManyKeys(laneDb)) return;
   let index = first;
   while (index < frameArgc) {
     let at = hashes;
@@ -263,7 +271,7 @@ let notedDb: u32 = 0;
 
 /** Notes the key of a query that is one short command; false if a prefetch is of no use. */
 export function laneNoteKey(db: u32, query: u32, length: u32): bool {
-  if (dictCount(databaseDict(db)) < KEYS_MIN || length < 4 + BULK_BYTES_MIN) return false;
+  if (!hasManyKeys(db) || length < 4 + BULK_BYTES_MIN) return false;
   if (notedCount == NOTED_KEYS_MAX || notedCount != 0 && db != notedDb) return false;
   const end = query + length;
   if (!parseInto(notedCommand, query, end)) return false;
@@ -277,7 +285,7 @@ export function laneNoteKey(db: u32, query: u32, length: u32): bool {
 export function laneLookForNoted(): void {
   const count = notedCount;
   notedCount = 0;
-  if (count < 2 || dictCount(databaseDict(notedDb)) < KEYS_MIN) return;
+  if (count < 2 || !hasManyKeys(notedDb)) return;
   const db = laneDb;
   laneDbSet(notedDb);
   lookFor(0, noted, noted + (count << 3), 8);
@@ -290,7 +298,7 @@ export function laneLookForNoted(): void {
  */
 function parseAhead(at: u32, end: u32): u32 {
   const keys = databaseDict(laneDb);
-  const isLarge = dictCount(keys) >= KEYS_MIN;
+  const isLarge = hasManyKeys(laneDb);
   let last = argPtr(1);
   let lastLength = argLength(1);
   let hash: u64 = 0;

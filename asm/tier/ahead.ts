@@ -9,16 +9,17 @@ import { blockCapacity, blockPrefetch } from "./blocks";
 import { hashSlotOf, tableOf, tierOf } from "./keys";
 import { pagesPrefetchAll } from "./pages";
 import { recordHash } from "./record";
-import { Segment, segmentPrefetchRecord } from "./segment";
+import { LINE_BYTES, Segment, segmentPrefetchRecord } from "./segment";
 import { segmentOf } from "./table";
 
 const KEYS_MAX: u32 = 32;
-const LINE_BYTES: u32 = 64;
 /** Slots beyond these bytes are not prefetched. */
 const SLOTS_BYTES_MAX: u32 = 4 * LINE_BYTES;
 
 /** Of each key: u64 hash, u32 segment, u32 bucket in the first tier. */
 const wanted: u32 = <u32>memory.data(KEYS_MAX * 16, 8);
+const SEGMENT: u32 = 8;
+const BUCKET: u32 = 12;
 /** Keeps loads alive. */
 const unwanted: u32 = <u32>memory.data(4, 4);
 
@@ -29,15 +30,15 @@ function want(at: u32, keys: u32, hash: u64): u32 {
   const table = tableOf(tierOf(keys), hashSlotOf(hash));
   if (table.count == 0 || at == wanted + KEYS_MAX * 16) return at;
   store<u64>(at, hash);
-  store<u32>(at, changetype<u32>(segmentOf(table, hash)), 8);
-  store<u32>(at, keysBucket(keys, hash), 12);
+  store<u32>(at, changetype<u32>(segmentOf(table, hash)), SEGMENT);
+  store<u32>(at, keysBucket(keys, hash), BUCKET);
   return at + 16;
 }
 
-/** Reads descriptors and buckets. Only a loop this short has many misses under way at once. */
-function readWanted(end: u32): void {
+/** Reads each key's descriptor or bucket. Only a loop this short has many misses under way at once. */
+function readWanted(end: u32, field: u32): void {
   let sum: u32 = 0;
-  for (let at = wanted; at != end; at += 16) sum += load<u32>(load<u32>(at, 8), 4) + load<u32>(load<u32>(at, 12));
+  for (let at = wanted; at != end; at += 16) sum += load<u32>(load<u32>(at + field), 4);
   store<u32>(unwanted, sum);
 }
 
@@ -45,9 +46,9 @@ function readWanted(end: u32): void {
 function prefetchSlots(end: u32): void {
   for (let offset: u32 = 0; offset < SLOTS_BYTES_MAX; offset += LINE_BYTES) {
     for (let at = wanted; at != end; at += 16) {
-      const segment = changetype<Segment>(load<u32>(at, 8));
+      const segment = changetype<Segment>(load<u32>(at, SEGMENT));
       const bytes = <u32>segment.slots << 2;
-      if (bytes != 0 && offset < bytes + (LINE_BYTES >> 1)) blockPrefetch(load<u32>(at, 8), min<u32>(offset, bytes - 1));
+      if (bytes != 0 && offset < bytes + (LINE_BYTES >> 1)) blockPrefetch(load<u32>(at, SEGMENT), min<u32>(offset, bytes - 1));
     }
   }
 }
@@ -61,15 +62,16 @@ function hasTag(bucket: u32, hash: u64): bool {
 export function tierLookAhead(keys: u32, first: u32, behind: u32, step: u32): void {
   let end = wanted;
   for (let at = first; at != behind; at += step) end = want(end, keys, load<u64>(at));
-  readWanted(end);
+  readWanted(end, BUCKET);
   let kept = wanted;
   for (let at = wanted; at != end; at += 16) {
     v128.store(kept, v128.load(at));
-    kept += <u32>!hasTag(load<u32>(at, 12), load<u64>(at)) << 4;
+    kept += <u32>!hasTag(load<u32>(at, BUCKET), load<u64>(at)) << 4;
   }
+  readWanted(kept, SEGMENT);
   prefetchSlots(kept);
   pagesPrefetchAll();
-  for (let at = wanted; at != kept; at += 16) segmentPrefetchRecord(changetype<Segment>(load<u32>(at, 8)), load<u64>(at));
+  for (let at = wanted; at != kept; at += 16) segmentPrefetchRecord(changetype<Segment>(load<u32>(at, SEGMENT)), load<u64>(at));
   pagesPrefetchAll();
 }
 
@@ -77,10 +79,11 @@ export function tierLookAhead(keys: u32, first: u32, behind: u32, step: u32): vo
 export function tierPrepareFor(keys: u32, first: u32, behind: u32): void {
   let end = wanted;
   for (let at = first; at != behind; at += 4) end = want(end, keys, recordHash(load<u32>(at)));
-  readWanted(end);
+  readWanted(end, BUCKET);
+  readWanted(end, SEGMENT);
   prefetchSlots(end);
   for (let at = wanted; at != end; at += 16) {
-    const handle = load<u32>(at, 8);
+    const handle = load<u32>(at, SEGMENT);
     const segment = changetype<Segment>(handle);
     // The next record ends here, unless some are dead.
     if (segment.count != 0) blockPrefetch(handle, blockCapacity(handle) - segment.bytes + (<u32>segment.count << 2) - 1);

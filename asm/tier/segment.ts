@@ -43,6 +43,7 @@ export class Segment {
 }
 
 export const SEGMENT_BYTES: u32 = 24;
+export const LINE_BYTES: u32 = 64;
 export const NEVER: i64 = i64.MAX_VALUE;
 
 const DEAD: u32 = 1 << 23;
@@ -53,6 +54,8 @@ const SLOTS_MAX: u32 = 1024;
 const BYTES_MAX: u32 = 1 << 22;
 /** A segment of longer records gets no room to grow, because the next would not fit it. */
 const SHORT_RECORD_BYTES_MAX: u32 = 256;
+/** The processor itself prefetches the rest of a longer record. */
+const PREFETCHED_BYTES_MAX: u32 = 6 * LINE_BYTES;
 
 /** The slots of `loaded`, with a word of 0 before them. */
 const slots: u32 = <u32>memory.data(SLOTS_MAX * 4 + 32, 16) + 16;
@@ -136,7 +139,7 @@ export function segmentFind(segment: Segment, key: u32, length: u32, hash: u64, 
   return -1;
 }
 
-/** Notes both ends of the first two records with the tag of a hash for prefetching. */
+/** Notes the cache lines of the first two records with the tag of a hash for prefetching. */
 export function segmentPrefetchRecord(segment: Segment, hash: u64): void {
   segmentLoad(segment);
   const count = <u32>segment.slots;
@@ -144,8 +147,10 @@ export function segmentPrefetchRecord(segment: Segment, hash: u64): void {
   for (let i: u32 = 0, left = 2; left != 0; i++, left--) {
     i = nextMatch(i, count, TAG | DEAD, <u32>(hash >> 32) & TAG);
     if (i >= count) return;
-    blockPrefetch(loaded, capacity - distanceAt(i));
-    blockPrefetch(loaded, capacity - distanceAt(i - 1) - 1);
+    const last = capacity - distanceAt(i - 1) - 1;
+    const start = capacity - distanceAt(i);
+    for (let at = start; at < min<u32>(last, start + PREFETCHED_BYTES_MAX); at += LINE_BYTES) blockPrefetch(loaded, at);
+    blockPrefetch(loaded, last);
   }
 }
 

@@ -10,9 +10,9 @@ const ARENA_SHIFT = Math.log2(TIER_ARENA_PAGES);
 const PAGE_SHIFT = Math.log2(TIER_PAGE_BYTES);
 const ARENA_BYTES = TIER_ARENA_PAGES * TIER_PAGE_BYTES;
 const PAGE_MASK = TIER_ARENA_PAGES - 1;
-/** Up to this length a loop is faster than making a view. */
-const LOOP_BYTES_MAX = 96;
-const ALIGNED_LOOP_BYTES_MAX = 320;
+/** Up to this length a loop is faster than making a view. A read from shared memory is slower still. */
+const WRITE_LOOP_BYTES_MAX = 96;
+const READ_LOOP_BYTES_MAX = 512;
 
 /** The core, as its second tier uses it. */
 interface TieredCore {
@@ -81,18 +81,18 @@ export class SecondTier {
   read(page: number, offset: number, to: number, length: number): void {
     const { u8, i32, view } = this.#arenas[page >>> ARENA_SHIFT];
     const start = ((page & PAGE_MASK) << PAGE_SHIFT) + offset;
-    if (((start | to | length) & 3) === 0 && length <= ALIGNED_LOOP_BYTES_MAX) {
+    if (length > READ_LOOP_BYTES_MAX) {
+      this.#core.u8.set(u8.subarray(start, start + length), to >>> 0);
+    } else if (((start | to | length) & 3) === 0) {
       copyWords(i32, start >>> 2, this.#core.i32, to >>> 2, length >>> 2);
-    } else if (length <= LOOP_BYTES_MAX) {
-      copyShort(view, start, this.#core.dataView, to >>> 0, length);
-    } else this.#core.u8.set(u8.subarray(start, start + length), to >>> 0);
+    } else copyShort(view, start, this.#core.dataView, to >>> 0, length);
   }
 
   write(page: number, offset: number, from: number, length: number): void {
     const { u8, view } = this.#arenas[page >>> ARENA_SHIFT];
     const start = ((page & PAGE_MASK) << PAGE_SHIFT) + offset;
     const source = from >>> 0;
-    if (length <= LOOP_BYTES_MAX) {
+    if (length <= WRITE_LOOP_BYTES_MAX) {
       copyShort(this.#core.dataView, source, view, start, length);
     } else u8.set(this.#core.u8.subarray(source, source + length), start);
   }
