@@ -100,12 +100,20 @@ export function multipleOf(
     { value: 1 / ratio.value, low: 1 / ratio.high, high: 1 / ratio.low };
 }
 
-/** The rows of both, sorted. A newer row replaces an older one of the same measurement. */
+/**
+ * The rows of both, sorted. A newer row replaces an older one of the same measurement, and
+ * those of its workload and depth from another commit, whose labels may have been different.
+ */
 export function merge(older: readonly Row[], newer: readonly Row[]): Row[] {
-  const rows = new Map([...older, ...newer].map((row) => [
-    JSON.stringify([row.suite, row.workload, row.label, row.pipeline]),
-    row,
-  ]));
+  const runOf = (row: Row): string =>
+    JSON.stringify([row.suite, row.workload, row.pipeline]);
+  const commits = new Map(newer.map((row) => [runOf(row), row.commit]));
+  const kept = older.filter((row) =>
+    !commits.has(runOf(row)) || commits.get(runOf(row)) === row.commit
+  );
+  const rows = new Map(
+    [...kept, ...newer].map((row) => [runOf(row) + row.label, row]),
+  );
   return [...rows.values()].sort((a, b) =>
     a.suite.localeCompare(b.suite) || (b.pipeline ?? 0) - (a.pipeline ?? 0) ||
     a.position - b.position

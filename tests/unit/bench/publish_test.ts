@@ -4,7 +4,7 @@ import { PERFORMANCE_PAGE } from "../../../bench/pages/performance.ts";
 import { plansOf } from "../../../bench/runner/plan.ts";
 import { ratiosOf, tablesOf } from "../../../bench/runner/tables.ts";
 import { publish, publishedRows } from "../../../bench/runner/publish.ts";
-import { ratioOf, type Row } from "../../../bench/runner/results.ts";
+import { merge, ratioOf, type Row } from "../../../bench/runner/results.ts";
 import { verdictsOf, verdictTable } from "../../../bench/runner/targets.ts";
 import {
   outrunIn,
@@ -155,6 +155,16 @@ Deno.test("partial runs are merged into the documents, and short ones are refuse
     /1\.50× at 200 and 0\.80× at 1,000 .*\n- 2\.00× under real/s,
   );
   assert.match(read("docs/reference/performance/rates.svg"), /^<svg.*p99/s);
+});
+
+Deno.test("a run of another commit replaces all rows of its workload and depth", () => {
+  const at = (commit, workload, label, pipeline = 16) => (
+    { ...row("s", workload, 1, pipeline), commit, label }
+  );
+  const others = [at("a", "other", "x"), at("a", "w", "x", 1)];
+  const [first, second] = [at("b", "w", "y"), at("b", "w", "z")];
+  const rows = merge(merge([at("a", "w", "x"), ...others], [first]), [second]);
+  assert.deepEqual(new Set(rows), new Set([...others, first, second]));
 });
 
 Deno.test("a table names its build, its machine and the spread of a rate", () => {
