@@ -137,7 +137,7 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "json-paths",
     workloads: ["1kb", "8kb"],
-    labels: /nested number|nested string|whole/,
+    labels: /nested number|nested string|increment|whole/,
   },
   {
     suite: "search-servers",
