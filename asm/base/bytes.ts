@@ -167,6 +167,8 @@ export function bytesIndexOfOrNul(
   return length;
 }
 
+export const CACHE_LINE_BYTES: u32 = 64;
+
 const loaded: u32 = <u32>memory.data(4, 4);
 
 /** WASM has no prefetch instruction. Loads serve as one if their bits are passed here, so that no compiler drops them. */

@@ -20,7 +20,7 @@ import {
   bufferReserve,
   bufferSetLength,
 } from "../base/buffer";
-import { bytesCompare, bytesCopy } from "../base/bytes";
+import { bytesCompare, bytesCopy, CACHE_LINE_BYTES } from "../base/bytes";
 import { commonPrefix } from "./block_writer";
 import {
   LSM_CORRUPT,
@@ -210,7 +210,6 @@ export function blockCursorSeek(ptr: u32, key: u32, keyLength: u32): i32 {
 /** Only so many restart points, and bytes of a group, are worth loading ahead. */
 const TOUCHED_RESTARTS_MAX: u32 = 24;
 const TOUCHED_BYTES_MAX: u32 = 1024;
-const CACHE_LINE_BYTES: u32 = 64;
 /** Where touched bytes go, so that the compiler keeps their loads. */
 const TOUCHED: u32 = <u32>memory.data(4, 4);
 

@@ -33,8 +33,6 @@ export function setWord(array: u32, index: u32, value: u32): void {
   store<u32>(array + (index << 2), value);
 }
 
-export const CACHE_LINE_BYTES: u32 = 64;
-
 /** The sum of the words that `touch` has read, which keeps the compiler from removing the loads. */
 const TOUCHED = <u32>memory.data(4, 4);
 

@@ -22,7 +22,7 @@
  * before it is kept, so that the caller's `put32` of the address is all there is
  * to undo; `undoReserve(2)` must have succeeded.
  */
-import { bytesCopy, bytesEqual, keepLoads } from "../base/bytes";
+import { bytesCopy, bytesEqual, CACHE_LINE_BYTES, keepLoads } from "../base/bytes";
 import { usableSize } from "../base/memory";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
 import { undoAlloc, undoFree, undoIsFresh, undoOpen, undoResize } from "../keyspace/undo";
@@ -61,7 +61,6 @@ export function lpBytes(lp: u32): u32 {
   return load<u32>(lp);
 }
 
-const CACHE_LINE_BYTES: u32 = 64;
 const PREFETCH_BYTES_MAX: u32 = 2048;
 
 /** Loads the first cache lines together, for which a walk would wait one by one. */

@@ -3,18 +3,19 @@
  * waits for a descriptor, then for slots, then for a record. Here each of these steps is
  * made for many keys at once, so that their cache misses overlap. Nothing is changed.
  */
+import { CACHE_LINE_BYTES } from "../base/bytes";
 import { keysBucket } from "../keyspace/database_keys";
 import { usedMask } from "../structures/dict/dict";
 import { blockCapacity, blockPrefetch } from "./blocks";
 import { hashSlotOf, tableOf, tierOf } from "./keys";
 import { pagesPrefetchAll } from "./pages";
 import { recordHash } from "./record";
-import { LINE_BYTES, Segment, segmentPrefetchRecord } from "./segment";
+import { Segment, segmentPrefetchRecord } from "./segment";
 import { segmentOf } from "./table";
 
 const KEYS_MAX: u32 = 32;
 /** Slots beyond these bytes are not prefetched. */
-const SLOTS_BYTES_MAX: u32 = 4 * LINE_BYTES;
+const SLOTS_BYTES_MAX: u32 = 4 * CACHE_LINE_BYTES;
 
 /** Of each key: u64 hash, u32 segment, u32 bucket in the first tier. */
 const wanted: u32 = <u32>memory.data(KEYS_MAX * 16, 8);
@@ -44,11 +45,11 @@ function readWanted(end: u32, field: u32): void {
 
 /** Notes the slots of all segments, line by line: the first line of each misses the TLB, too. */
 function prefetchSlots(end: u32): void {
-  for (let offset: u32 = 0; offset < SLOTS_BYTES_MAX; offset += LINE_BYTES) {
+  for (let offset: u32 = 0; offset < SLOTS_BYTES_MAX; offset += CACHE_LINE_BYTES) {
     for (let at = wanted; at != end; at += 16) {
       const segment = changetype<Segment>(load<u32>(at, SEGMENT));
       const bytes = <u32>segment.slots << 2;
-      if (bytes != 0 && offset < bytes + (LINE_BYTES >> 1)) blockPrefetch(load<u32>(at, SEGMENT), min<u32>(offset, bytes - 1));
+      if (bytes != 0 && offset < bytes + (CACHE_LINE_BYTES >> 1)) blockPrefetch(load<u32>(at, SEGMENT), min<u32>(offset, bytes - 1));
     }
   }
 }

@@ -12,7 +12,7 @@
  * possibly too early, but never too late.
  */
 import { bufferData, bufferReserve } from "../base/buffer";
-import { bytesEqual } from "../base/bytes";
+import { bytesEqual, CACHE_LINE_BYTES } from "../base/bytes";
 import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { expiresAddAt, expiresRemoveAt, expiresReserve, expiresUpdateAt, expiresWhenAt } from "../keyspace/expires";
 import {
@@ -43,7 +43,6 @@ export class Segment {
 }
 
 export const SEGMENT_BYTES: u32 = 24;
-export const LINE_BYTES: u32 = 64;
 export const NEVER: i64 = i64.MAX_VALUE;
 
 const DEAD: u32 = 1 << 23;
@@ -55,7 +54,7 @@ const BYTES_MAX: u32 = 1 << 22;
 /** A segment of longer records gets no room to grow, because the next would not fit it. */
 const SHORT_RECORD_BYTES_MAX: u32 = 256;
 /** The processor itself prefetches the rest of a longer record. */
-const PREFETCHED_BYTES_MAX: u32 = 6 * LINE_BYTES;
+const PREFETCHED_BYTES_MAX: u32 = 6 * CACHE_LINE_BYTES;
 
 /** The slots of `loaded`, with a word of 0 before them. */
 const slots: u32 = <u32>memory.data(SLOTS_MAX * 4 + 32, 16) + 16;
@@ -149,7 +148,7 @@ export function segmentPrefetchRecord(segment: Segment, hash: u64): void {
     if (i >= count) return;
     const last = capacity - distanceAt(i - 1) - 1;
     const start = capacity - distanceAt(i);
-    for (let at = start; at < min<u32>(last, start + PREFETCHED_BYTES_MAX); at += LINE_BYTES) blockPrefetch(loaded, at);
+    for (let at = start; at < min<u32>(last, start + PREFETCHED_BYTES_MAX); at += CACHE_LINE_BYTES) blockPrefetch(loaded, at);
     blockPrefetch(loaded, last);
   }
 }

@@ -1,7 +1,7 @@
 /** Compares a query with a batch of codes, so that their cache misses overlap and its loads are shared. */
+import { CACHE_LINE_BYTES } from "../../base/bytes";
 import { Graph } from "../../structures/hnsw/layout";
 import { nearOf } from "../../structures/hnsw/near";
-import { CACHE_LINE_BYTES } from "../arrays";
 import { Code, HEADER_BYTES, measureOf, orderOf, ownQueryDistance, scaledSum, SHORT_MAX } from "./code";
 import { codeOf, Field } from "./layout";
 
