@@ -7,6 +7,7 @@ import { outputOf } from "../_installed.ts";
 export const KERNEL = Deno.env.get("AIKV_TEST_KERNEL");
 export const MACHINE_PROGRAMS = ["qemu-system-x86_64", "mke2fs"];
 const LIFE_MS_MAX = 600_000;
+const BOOTS_MAX = 5;
 
 /** Makes an ext4 disk with the files of a folder. */
 export async function makeDisk(folder, disk, size) {
@@ -14,17 +15,24 @@ export async function makeDisk(folder, disk, size) {
 }
 
 /**
- * Boots from a disk, and cuts the power when `isDone` says so of a line of the console. On a busy
- * host, the emulated kernel can hang before it starts `init`, so a boot that has printed nothing
- * is repeated once.
+ * Boots from a disk, and cuts the power when `isDone` says so of a line of the console. The
+ * emulated kernel sometimes hangs before it mounts the disk, so a boot that has printed nothing
+ * within `silentMs` is repeated.
  */
-export async function runUntil(disk, parameters, isDone) {
-  let { hasEnded, text } = await boot(disk, parameters, isDone);
-  if (text === "") ({ hasEnded, text } = await boot(disk, parameters, isDone));
-  assert(hasEnded, text || "the machine printed nothing");
+export async function runUntil(
+  disk,
+  parameters,
+  isDone,
+  silentMs = LIFE_MS_MAX,
+) {
+  for (let boots = 0; boots < BOOTS_MAX; boots++) {
+    const { hasEnded, text } = await boot(disk, parameters, isDone, silentMs);
+    if (text !== "") return assert(hasEnded, text);
+  }
+  assert.fail("the machine printed nothing");
 }
 
-async function boot(disk, parameters, isDone) {
+async function boot(disk, parameters, isDone, silentMs) {
   const machine = new Deno.Command("qemu-system-x86_64", {
     args: [
       ...["-nodefaults", "-nic", "none", "-display", "none", "-no-reboot"],
@@ -48,6 +56,7 @@ async function boot(disk, parameters, isDone) {
   let [text, rest, isCut] = ["", "", false];
   const cut = () => isCut ||= (machine.kill("SIGKILL"), true);
   const timer = setTimeout(cut, LIFE_MS_MAX);
+  const silence = setTimeout(() => text === "" && cut(), silentMs);
   let hasEnded = false;
   try {
     for await (
@@ -64,6 +73,7 @@ async function boot(disk, parameters, isDone) {
     throw error;
   } finally {
     clearTimeout(timer);
+    clearTimeout(silence);
     await machine.status;
   }
   return { hasEnded, text };
