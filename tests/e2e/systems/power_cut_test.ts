@@ -14,8 +14,6 @@ import { MACHINE_PROGRAMS, makeDisk, runUntil } from "./_machine.ts";
 
 const CUTS = wholeNumberIn("AIKV_TEST_ROUNDS", 1) ?? 20;
 const ENGINES = ["memory", "lsm"];
-/** `init` prints its first line after about two seconds. */
-const SILENT_MS_MAX = 30_000;
 
 const INIT = `#!/busybox sh
 /busybox echo booted
@@ -84,7 +82,7 @@ programTest(
         acknowledged[engine] = Number(count);
         goals[engine] ??= Number(count) + random.integer(1, 100);
         return ENGINES.every((one) => acknowledged[one] >= goals[one]);
-      }, SILENT_MS_MAX);
+      });
     }
     assert(ENGINES.every((engine) => acknowledged[engine] > CUTS));
   },
