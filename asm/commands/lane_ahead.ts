@@ -19,7 +19,7 @@
  *   +0 u32 arguments   +4 u32 address behind it   +8 u64 hash of argument 1
  *   +16 pairs as in a frame                       +88 u64 hash looked for
  */
-import { bytesEqual } from "../base/bytes";
+import { bytesEqual, keepLoads } from "../base/bytes";
 import { siphash } from "../base/siphash";
 import { databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
@@ -58,9 +58,6 @@ let nextStart: u32 = 0;
 let commandsEnd: u32 = 0;
 /** Address before which there is no use in looking ahead again. */
 let lookedUntil: u32 = 0;
-
-/** Bytes read ahead go there: no compiler may find out that nobody wants them. */
-const unwanted: u32 = <u32>memory.data(4, 4);
 
 /** Whether a database is too large for the processor's caches. With compression, most keys are in the second tier. */
 // @ts-ignore: decorator
@@ -199,7 +196,7 @@ function lookFor(members: u32, first: u32, behind: u32, step: u32): void {
     store<u32>(at, element);
     sum += load<u32>(element);
   }
-  store<u32>(unwanted, members == 0 ? sum + readValues(first, behind, step) : sum);
+  keepLoads(members == 0 ? sum + readValues(first, behind, step) : sum);
 }
 
 /** Stands for a key that is absent, and for a value that is no listpack. All its bytes are 0. */

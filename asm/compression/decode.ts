@@ -1,4 +1,5 @@
 /** The decompressor of the format in dictionary.ts. */
+import { keepLoads } from "../base/bytes";
 import { CODE_BITS_MAX } from "../base/huffman";
 import {
   AFTER_MATCH,
@@ -33,7 +34,7 @@ const HEX_DIGITS_PER_LOAD: u32 = 14;
 
 /** Input of this length meets most cache lines of the tables. */
 const PREFETCH_BYTES_MIN: u32 = 96;
-/** Keeps the loads of `prefetch` alive, and takes a vector that does not fit the target. */
+/** Takes a vector that does not fit the target. */
 const scratch: u32 = <u32>memory.data(16, 16);
 
 /** Each lookup depends on the one before it, so its cache misses could not overlap. */
@@ -42,7 +43,7 @@ function prefetch(tables: u32): void {
   for (let at = tables; at != tables + (TABLES << TABLE_SHIFT); at += 256) {
     bits |= load<u32>(at) | load<u32>(at, 64) | load<u32>(at, 128) | load<u32>(at, 192);
   }
-  store<u32>(scratch, bits);
+  keepLoads(bits);
 }
 
 /** The bits of the input from a position on. */

@@ -15,6 +15,7 @@
  *
  *   policy, u8: bits 0-2 EVICT_*   3 only keys that expire   4 the database has its own
  */
+import { keepLoads } from "../base/bytes";
 import { blessedCount, isBlessedEntry } from "./blessed";
 import { frequency, stalenessOf } from "./clock";
 import {
@@ -64,7 +65,6 @@ const poolCounts: u32 = <u32>memory.data(12, 4);
 /** Entries that are sampled together, u32 each, and a word that keeps their loads alive. */
 const BATCH_MAX: u32 = 16;
 const batch: u32 = <u32>memory.data(64, 4);
-const loaded: u32 = <u32>memory.data(4, 4);
 
 /** `evictPickAny` samples for so many picks at once. */
 const PICKS_PER_BATCH: u32 = 3;
@@ -185,7 +185,7 @@ function offerNeighbors(db: u32, count: u32, how: u32): void {
     const end = batch + (taken << 2);
     let bits: u32 = 0;
     for (let at = batch; at < end; at += 4) bits |= entryLru(load<u32>(at));
-    store<u32>(loaded, bits);
+    keepLoads(bits);
     for (let at = batch; at < end; at += 4) offer(db, load<u32>(at), how);
     count -= taken;
   }

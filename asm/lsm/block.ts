@@ -20,7 +20,7 @@ import {
   bufferReserve,
   bufferSetLength,
 } from "../base/buffer";
-import { bytesCompare, bytesCopy, CACHE_LINE_BYTES } from "../base/bytes";
+import { bytesCompare, bytesCopy, CACHE_LINE_BYTES, keepLoads } from "../base/bytes";
 import { commonPrefix } from "./block_writer";
 import {
   LSM_CORRUPT,
@@ -210,8 +210,6 @@ export function blockCursorSeek(ptr: u32, key: u32, keyLength: u32): i32 {
 /** Only so many restart points, and bytes of a group, are worth loading ahead. */
 const TOUCHED_RESTARTS_MAX: u32 = 24;
 const TOUCHED_BYTES_MAX: u32 = 1024;
-/** Where touched bytes go, so that the compiler keeps their loads. */
-const TOUCHED: u32 = <u32>memory.data(4, 4);
 
 /**
  * Loads the first byte of each group. WebAssembly has no prefetch instruction, but
@@ -223,14 +221,14 @@ function touchGroups(c: BlockCursor): void {
   for (let i: u32 = 0; i < c.restartCount; i++) {
     sum += load<u8>(c.block + min<u32>(load<u32>(c.restarts + (i << 2)), last));
   }
-  store<u32>(TOUCHED, sum);
+  keepLoads(sum);
 }
 
 /** Loads a byte of each cache line, for the same reason. */
 function touchBytes(at: u32, length: u32): void {
   let sum: u32 = 0;
   for (let i = CACHE_LINE_BYTES; i < length; i += CACHE_LINE_BYTES) sum += load<u8>(at + i);
-  store<u32>(TOUCHED, sum);
+  keepLoads(sum);
 }
 
 /**

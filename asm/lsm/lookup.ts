@@ -4,7 +4,7 @@
  * the block it asked for, however small the cache.
  */
 import { alloc, free } from "../base/memory";
-import { bytesCompare, bytesCopy } from "../base/bytes";
+import { bytesCompare, bytesCopy, keepLoads } from "../base/bytes";
 import {
   bufferData,
   bufferLength,
@@ -120,9 +120,6 @@ export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
   return ptr;
 }
 
-/** Where touched bytes go, so that the compiler keeps their loads. */
-const TOUCHED: u32 = <u32>memory.data(4, 4);
-
 /** Loads the key's filter line of each table in level 0, so that the CPU's cache misses overlap. */
 function touchFilters(op: Lookup): void {
   const tables = versionLevel(op.version, 0);
@@ -137,7 +134,7 @@ function touchFilters(op: Lookup): void {
     const line = blockData(block) + index % PARTITION_LINES * LINE_BYTES;
     sum += load<u8>(line) + load<u8>(line, LINE_BYTES - 1);
   }
-  store<u32>(TOUCHED, sum);
+  keepLoads(sum);
 }
 
 /** Ends a look-up; its value is gone. */

@@ -1,4 +1,5 @@
 /** Arrays that are bare blocks of the allocator, which knows their capacity. */
+import { keepLoads } from "../base/bytes";
 import { allocTable, resize, usableSize } from "../base/memory";
 import { heapify, MaxHeap, sortHeap } from "../base/priority_queue";
 
@@ -33,14 +34,11 @@ export function setWord(array: u32, index: u32, value: u32): void {
   store<u32>(array + (index << 2), value);
 }
 
-/** The sum of the words that `touch` has read, which keeps the compiler from removing the loads. */
-const TOUCHED = <u32>memory.data(4, 4);
-
 /** Brings an address into the cache. WASM has no prefetch, but loads on which nothing waits overlap. */
 // @ts-ignore: decorator
 @inline
 export function touch(address: u32): void {
-  store<u32>(TOUCHED, load<u32>(TOUCHED) + load<u32>(address));
+  keepLoads(load<u32>(address));
 }
 
 /** Inserts into an array of `count` words that has room for one more. */

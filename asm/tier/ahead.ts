@@ -3,7 +3,7 @@
  * waits for a descriptor, then for slots, then for a record. Here each of these steps is
  * made for many keys at once, so that their cache misses overlap. Nothing is changed.
  */
-import { CACHE_LINE_BYTES } from "../base/bytes";
+import { CACHE_LINE_BYTES, keepLoads } from "../base/bytes";
 import { keysBucket } from "../keyspace/database_keys";
 import { usedMask } from "../structures/dict/dict";
 import { blockCapacity, blockPrefetch } from "./blocks";
@@ -21,8 +21,6 @@ const SLOTS_BYTES_MAX: u32 = 4 * CACHE_LINE_BYTES;
 const wanted: u32 = <u32>memory.data(KEYS_MAX * 16, 8);
 const SEGMENT: u32 = 8;
 const BUCKET: u32 = 12;
-/** Keeps loads alive. */
-const unwanted: u32 = <u32>memory.data(4, 4);
 
 /** Notes a key at `at`, unless its table is empty; returns where the next one goes. */
 // @ts-ignore: decorator
@@ -40,7 +38,7 @@ function want(at: u32, keys: u32, hash: u64): u32 {
 function readWanted(end: u32, field: u32): void {
   let sum: u32 = 0;
   for (let at = wanted; at != end; at += 16) sum += load<u32>(load<u32>(at + field), 4);
-  store<u32>(unwanted, sum);
+  keepLoads(sum);
 }
 
 /** Notes the slots of all segments, line by line: the first line of each misses the TLB, too. */

@@ -3,6 +3,7 @@
  * for each eighth of the heap, and takes the entries that lie in that window. So whole
  * slabs become free for other sizes, and the second tier's segments are met in order.
  */
+import { keepLoads } from "../base/bytes";
 import { PAGE_SHIFT, wilderness } from "../base/memory";
 import { setDraining } from "../base/page_table";
 import { databaseDict, databaseKeys, databasesAll } from "../keyspace/database";
@@ -40,8 +41,6 @@ const VALUE_BYTES_LAST: f64 = 32.0 * 1024 * 1024 * 1024;
 const VALUE_BYTES_FACTOR: f64 = 32;
 
 const batch: u32 = <u32>memory.data(BATCH_ROOM * 4, 4);
-/** Keeps the loads of a batch alive. */
-const loaded: u32 = <u32>memory.data(4, 4);
 
 /** The hand: the pages of the window, and the place among the buckets. */
 let windowStart: u32 = 0;
@@ -139,7 +138,7 @@ export function victimsStep(spares: bool, mayRise: bool): bool {
   const end = batch + (gather(dict) << 2);
   let marks: u32 = 0;
   for (let at = batch; at < end; at += 4) marks |= entryMarks(load<u32>(at));
-  store<u32>(loaded, marks);
+  keepLoads(marks);
   tierPrepareFor(databaseDict(db), batch, end);
   let stepBytes: f64 = 0;
   for (let at = batch; at < end; at += 4) {

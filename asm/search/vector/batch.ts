@@ -1,5 +1,5 @@
 /** Compares a query with a batch of codes, so that their cache misses overlap and its loads are shared. */
-import { CACHE_LINE_BYTES } from "../../base/bytes";
+import { CACHE_LINE_BYTES, keepLoads } from "../../base/bytes";
 import { Graph } from "../../structures/hnsw/layout";
 import { nearOf } from "../../structures/hnsw/near";
 import { Code, HEADER_BYTES, measureOf, orderOf, ownQueryDistance, scaledSum, SHORT_MAX } from "./code";
@@ -15,8 +15,6 @@ export class Batched {
 const ITEM_BYTES: u32 = offsetof<Batched>();
 /** The processor's own prefetcher takes over in a longer code. */
 const PREFETCH_BYTES_MAX: u32 = 2048;
-/** Receives the bytes that `prefetchCodes` has loaded, so that no compiler drops the loads. */
-const SINK = memory.data(4, 4);
 
 /** Finds the codes of a batch. WASM has no prefetch instruction, so this loads a byte of each of their cache lines. */
 export function prefetchCodes(field: Field, batch: u32, end: u32): void {
@@ -29,7 +27,7 @@ export function prefetchCodes(field: Field, batch: u32, end: u32): void {
     const offset = min(line, last);
     for (let at = batch; at < end; at += ITEM_BYTES) sum += load<u8>(changetype<Batched>(at).code + offset);
   }
-  store<u32>(SINK, sum);
+  keepLoads(sum);
 }
 
 /** Replaces each item of a batch with its node and `ownQueryDistance` (asm/structures/hnsw/near.ts). */
