@@ -16,6 +16,8 @@ import { sleep } from "../../src/base/sleep.ts";
 const CONNECTIONS = 50;
 /** On slow cores, V8 takes this long to optimize the code of a workload with few operations. */
 const WARM_UP_SECONDS = 6;
+/** A side that rests for longer, while another warms up, can lose its optimized code. */
+const WARM_UP_RUN_SECONDS_MAX = 3;
 /** A server without a JIT compiler only has to fill its caches. */
 const NATIVE_WARM_UP_SHARE = 0.1;
 
@@ -161,12 +163,14 @@ export async function measureRow(
   const { warmUpSeconds = WARM_UP_SECONDS } = workload;
   const warmUp = options["warm-up"] ??
     warmUpSeconds * Math.min(1, seconds / 1.5);
-  for (const side of sides) {
-    // Two runs, because V8 drops some optimized code when connections first close.
-    const length = warmUp / 2 * (side.isNative ? NATIVE_WARM_UP_SHARE : 1);
-    const limits = { seconds: length, perSecond };
-    const run = () => inOneGo(side, trialsOf(false), limits);
-    await naming(side, () => run().then(run));
+  // At least two runs, because V8 drops some optimized code when connections first close.
+  const runs = Math.max(2, Math.ceil(warmUp / WARM_UP_RUN_SECONDS_MAX));
+  for (let run = 0; run < runs; run++) {
+    for (const side of sides) {
+      const length = warmUp / runs * (side.isNative ? NATIVE_WARM_UP_SHARE : 1);
+      const limits = { seconds: length, perSecond };
+      await naming(side, () => inOneGo(side, trialsOf(false), limits));
+    }
   }
   const turns = Math.ceil(seconds / (options.turn ?? turnSeconds));
   const needsTurns = sides.length > 1 || sides[0].beforeTurn !== undefined;
