@@ -37,11 +37,6 @@ export interface ProcessFigures {
   /** Releases the free pages of libc's heaps, where that is possible. */
   readonly trimMalloc?: (() => void) | undefined;
   readonly favorThroughput?: FavorThroughput | undefined;
-  /**
-   * From now on, V8 shrinks its heap after minutes without load, not seconds. That collection
-   * discards the optimized code of every class that has no instance.
-   */
-  keepCompiledCode?(): void;
   cpuSeconds(): {
     user: number;
     system: number;

@@ -1,18 +1,14 @@
 /** Figures of the process and the machine. */
 
 import { fileURLToPath } from "node:url";
-import { setFlagsFromString } from "node:v8";
 import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
 import { NodeProcess } from "../_process.ts";
-
-const IDLE_COLLECTION_DELAY_MS = 300_000;
 
 /** The metrics for which Deno has better calls of its own. */
 export class DenoProcess extends NodeProcess {
   readonly #threadCpuSeconds: (() => CpuSeconds) | undefined;
   #systemBytes: number | undefined = undefined;
   #system: string | undefined = undefined;
-  #keepsCode = false;
 
   constructor(
     threadCpuSeconds?: () => CpuSeconds,
@@ -21,12 +17,6 @@ export class DenoProcess extends NodeProcess {
   ) {
     super();
     this.#threadCpuSeconds = threadCpuSeconds;
-  }
-
-  keepCompiledCode(): void {
-    if (this.#keepsCode) return;
-    this.#keepsCode = true;
-    setFlagsFromString(`--memory-reducer-delay-ms=${IDLE_COLLECTION_DELAY_MS}`);
   }
 
   override mainThreadCpuSeconds(): CpuSeconds {

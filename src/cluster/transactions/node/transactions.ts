@@ -91,10 +91,7 @@ export class Transactions {
       gathering: {
         monotonicMs: () => server.clock.monotonicMs(),
         setTimer: server.setTimer,
-        onWait: () => {
-          server.process.keepCompiledCode?.();
-          this.#batchMode.want();
-        },
+        onWait: () => this.#batchMode.want(),
       },
       idPrefix,
       map,
