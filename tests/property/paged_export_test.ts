@@ -13,7 +13,10 @@ import {
   limitHeap,
   saveInBackground,
 } from "../_support/simulation/small_heap.ts";
-import { startCluster } from "../unit/cluster/node/_nodes.ts";
+import {
+  importUntilFirstKey,
+  startCluster,
+} from "../unit/cluster/node/_nodes.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import {
   checkpoint,
@@ -228,9 +231,7 @@ Deno.test("paged values move with their slot while they change", () =>
       !((await pipeline(source, [["GET", "{t}"]]))[0] instanceof Error);
     const [from, to] = isFirsts ? [source, target] : [target, source];
     await fillLarge(world, from);
-    await to.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-    const { x } = to.server!.core;
-    assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+    await importUntilFirstKey(world, to, slot);
     for (const change of changes(world, 0)) nodeOf(from).step(change);
     const expected = nodeOf(from).state();
     await world.until(

@@ -15,7 +15,10 @@ import {
   startSmall,
 } from "../_support/simulation/small_heap.ts";
 import { sampled } from "../_support/scale.ts";
-import { startCluster } from "../unit/cluster/node/_nodes.ts";
+import {
+  importUntilFirstKey,
+  startCluster,
+} from "../unit/cluster/node/_nodes.ts";
 import { TAG } from "../unit/types/suite/_commands.ts";
 import type { Command } from "../unit/types/suite/_fixture.ts";
 import { script } from "../unit/types/suite/_script.ts";
@@ -186,9 +189,7 @@ Deno.test("a list larger than the heap moves with its slot while it is written t
     const key = `${TAG}big`;
     const slot = await source.call("CLUSTER", "KEYSLOT", key) as number;
     await grow(source, SHAPES.list, key, 0, ELEMENTS);
-    await target.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-    const { x } = target.server!.core;
-    assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+    await importUntilFirstKey(world, target, slot);
     assert(source.server!.core.x.snapshotHasViews() !== 0);
     const node = nodeOf(source);
     node.run("LPOP", key, "100");

@@ -8,6 +8,7 @@ import {
 } from "../_support/simulation/mod.ts";
 import {
   addReplicas,
+  importUntilFirstKey,
   roleOf,
   startCluster,
   untilInSync,
@@ -207,8 +208,7 @@ Deno.test("a master deposed during a slot import writes nothing more of it", asy
     });
     const slot = Number(await source.call("CLUSTER", "KEYSLOT", "b"));
     const arrived = () => master.server!.keyspace.slots!.count(slot);
-    await master.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
-    assert(await world.time.runUntil(() => arrived() > 0, 5_000));
+    await importUntilFirstKey(world, master, slot);
     // The source does not learn of the failover, and goes on sending.
     world.network.separate(source.machine, world.store.machine);
     await replica.call("CLUSTER", "FAILOVER");

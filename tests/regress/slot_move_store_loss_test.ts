@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { simulate } from "../_support/simulation/mod.ts";
 import {
   addReplicas,
+  importUntilFirstKey,
   nodeIdOf,
   roleOf,
   startCluster,
@@ -159,8 +160,7 @@ for (const [how, prepare] of Object.entries(LOSSES)) {
 Deno.test("a target keeps its copy if the store is restored to the midst of the move", async () => {
   await simulate(async (world) => {
     const [source, target] = await start(world);
-    await target.call("CLUSTER", "MIGRATION", "IMPORT", SLOT, SLOT);
-    await world.time.runUntil(() => target.server.keyspace.size(0) > 0, 5_000);
+    await importUntilFirstKey(world, target, SLOT);
     assert(!ownsSlot(target));
     const restore = world.store.snapshot();
     await world.time.runUntil(() => ownsSlot(target), 5_000);

@@ -1,5 +1,6 @@
 /** Clusters of simulated servers for tests. */
 
+import assert from "node:assert/strict";
 import { ConnectionClosedError } from "../../../_support/mod.ts";
 import type {
   SimulatedServer,
@@ -133,4 +134,18 @@ export const untilLogged = (
 export async function shutDown(world: World, node: SimulatedServer) {
   (await node.connect()).post("SHUTDOWN");
   await world.until(`${node.name} has ended`, () => !node.isAlive);
+}
+
+/** Starts to import a slot into an empty node, and returns when the first key has arrived. */
+export async function importUntilFirstKey(
+  world: World,
+  target: SimulatedServer,
+  slot: number,
+): Promise<void> {
+  const client = await target.connect();
+  // The reply may come after the move has ended.
+  client.post("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
+  const { x } = target.server!.core;
+  assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+  client.close();
 }

@@ -7,7 +7,10 @@ import type {
   World,
 } from "../../../_support/simulation/mod.ts";
 import { checkpoint } from "../../../property/_damaged_store.ts";
-import { startCluster } from "../../cluster/node/_nodes.ts";
+import {
+  importUntilFirstKey,
+  startCluster,
+} from "../../cluster/node/_nodes.ts";
 import { randomWrites, TAG } from "./_commands.ts";
 import type { Fixture } from "./_fixture.ts";
 import { ENGINES, nodeOf, populate, simulateEachType } from "./_simulated.ts";
@@ -45,10 +48,8 @@ async function moveAndReturn(
   await untilMoved(world, first, second);
   assert.deepEqual(nodeOf(second).state(), samples);
 
-  await first.call("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
   // The writes follow the arrival of the first key, so they are not in the snapshot.
-  const { x } = first.server!.core;
-  assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+  await importUntilFirstKey(world, first, slot);
   // All writes of a round may be refused, or find nothing to do.
   let written = samples;
   for (let i = 0; i < ROUNDS_MAX && isDeepStrictEqual(written, samples); i++) {
