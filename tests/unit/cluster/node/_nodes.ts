@@ -146,6 +146,6 @@ export async function importUntilFirstKey(
   // The reply may come after the move has ended.
   client.post("CLUSTER", "MIGRATION", "IMPORT", slot, slot);
   const { x } = target.server!.core;
-  assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 10_000));
+  assert(await world.time.runUntil(() => x.databaseKeys(0) > 0, 5_000));
   client.close();
 }
