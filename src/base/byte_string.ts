@@ -4,16 +4,37 @@
  * Configuration arrives as bytes (a file, a client's argument, a command line)
  * and Redis never asks whether they are valid UTF-8. Keeping them as byte
  * strings keeps every byte, and still allows string operations.
+ *
+ * This is the only place where bytes become text. Names stay bytes.
  */
+
+declare const encoding: unique symbol;
+
+/**
+ * A string of bytes. A literal or a plain `string` is assignable to it and to
+ * {@linkcode Text}, but neither of the two is assignable to the other ("flavored" types).
+ */
+export type ByteString = string & { readonly [encoding]?: "bytes" };
+
+/** A string of Unicode characters. */
+export type Text = string & { readonly [encoding]?: "text" };
 
 /** The arguments of a call are limited. */
 const ARGUMENTS_MAX = 8192;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
+/** Without `ignoreBOM`, a decoder drops a leading U+FEFF. */
+const strictDecoder = new TextDecoder("utf-8", {
+  fatal: true,
+  ignoreBOM: true,
+});
+const lossyDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+// deno-lint-ignore no-control-regex
+const ASCII = /^[\x00-\x7f]*$/;
 
 /** Bytes as a byte string. */
-export function fromBytes(bytes: Uint8Array): string {
+export function fromBytes(bytes: Uint8Array): ByteString {
   if (bytes.length === 1) return String.fromCharCode(bytes[0]);
   if (bytes.length <= ARGUMENTS_MAX) return textOf(bytes);
   let result = "";
@@ -28,24 +49,50 @@ const textOf = (codes: Uint8Array): string =>
   String.fromCharCode.apply(null, codes as unknown as number[]);
 
 /** A byte string as bytes. */
-export function toBytes(byteString: string): Uint8Array<ArrayBuffer> {
+export function toBytes(byteString: ByteString): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(byteString.length);
   for (let i = 0; i < bytes.length; i++) bytes[i] = byteString.charCodeAt(i);
   return bytes;
 }
 
 /** Text as a byte string of its UTF-8. */
-export function fromText(text: string): string {
-  // deno-lint-ignore no-control-regex
-  return /^[\x00-\x7f]*$/.test(text) ? text : fromBytes(encoder.encode(text));
+export function fromText(text: Text): ByteString {
+  return ASCII.test(text) ? text as string : fromBytes(encoder.encode(text));
 }
 
-/** The text whose UTF-8 a byte string is; invalid sequences become U+FFFD. */
-export function toText(byteString: string): string {
-  // deno-lint-ignore no-control-regex
-  return /^[\x00-\x7f]*$/.test(byteString)
-    ? byteString
-    : decoder.decode(toBytes(byteString));
+/** Decodes UTF-8 without losing a byte. Returns undefined if the bytes are not valid UTF-8. */
+export function decodeText(bytes: ByteString | Uint8Array): Text | undefined {
+  if (typeof bytes === "string" && ASCII.test(bytes)) return bytes as string;
+  try {
+    return strictDecoder.decode(asArray(bytes));
+  } catch (error) {
+    if (error instanceof TypeError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Decodes UTF-8 for people to read, as in a message. Invalid sequences become U+FFFD, so
+ * the result must not be stored, compared or sent on: use {@linkcode decodeText} for that.
+ */
+export function toText(bytes: ByteString | Uint8Array): Text {
+  if (typeof bytes === "string" && ASCII.test(bytes)) return bytes as string;
+  return lossyDecoder.decode(asArray(bytes));
+}
+
+function asArray(bytes: ByteString | Uint8Array): Uint8Array {
+  return typeof bytes === "string" ? toBytes(bytes) : bytes;
+}
+
+/** Removes ASCII white space at both ends. `trim` would also remove the byte A0. */
+export function trimAscii(byteString: ByteString): ByteString {
+  const isSpace = (at: number): boolean =>
+    " \t\n\v\f\r".includes(byteString[at]);
+  let start = 0;
+  let end = byteString.length;
+  while (start < end && isSpace(start)) start++;
+  while (end > start && isSpace(end - 1)) end--;
+  return byteString.slice(start, end);
 }
 
 /** Part of a byte string that C sees: everything before the first NUL. */

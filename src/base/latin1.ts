@@ -1,6 +1,7 @@
 /** Bytes as byte strings and back, quickly: V8 keeps such text at one byte a character. */
 
 import { Buffer } from "node:buffer";
+import type { ByteString } from "./byte_string.ts";
 import { pooledBytes } from "./byte_pool.ts";
 
 /** Up to here it is faster to go through the bytes than to call out of JavaScript. */
@@ -30,7 +31,7 @@ export function latin1FromBytes(
   bytes: Uint8Array,
   start = 0,
   end = bytes.length,
-): string {
+): ByteString {
   if (end - start > READ_BYTES_MAX) {
     if (buffer.buffer !== bytes.buffer) {
       buffer = Buffer.from(bytes.buffer) as Slicer;
@@ -57,7 +58,7 @@ export function latin1FromBytes(
 
 /** Writes the bytes of a byte string at `offset`; there must be room. */
 export function writeLatin1(
-  text: string,
+  text: ByteString,
   target: Uint8Array,
   offset: number,
 ): void {
@@ -78,7 +79,7 @@ function writeLong(text: string, target: Uint8Array): void {
 }
 
 /** The bytes of a byte string, in an array of {@linkcode pooledBytes}. */
-export function pooledLatin1(text: string): Uint8Array {
+export function pooledLatin1(text: ByteString): Uint8Array {
   const bytes = pooledBytes(text.length);
   writeLatin1(text, bytes, 0);
   return bytes;
