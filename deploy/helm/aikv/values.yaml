@@ -122,10 +122,10 @@ dataStorage:
   annotations: {}
   labels: {}
 
-# Lines of the configuration file. The chart adds port, directory, users and
-# replication after them.
-valkeyConfig: |
-  appendonly yes
+# Lines of the configuration file. They add to the chart's defaults, such as
+# `appendonly yes`, and override them. Ports, directory, certificates, users and the
+# master are the chart's.
+valkeyConfig: ""
 
 auth:
   enabled: true

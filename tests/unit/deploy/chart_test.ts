@@ -351,3 +351,33 @@ programTest(
     assert.equal(await address(), "::");
   },
 );
+
+programTest(
+  ["helm"],
+  "the lines of valkeyConfig add to the chart's defaults, and override them",
+  async () => {
+    const resources = await render({
+      replica: { enabled: true },
+      valkeyConfig:
+        "maxmemory 256mb\nmin-replicas-to-write 1\nprotected-mode yes",
+    });
+    const directory = await Deno.makeTempDir();
+    try {
+      const config = await configurePod(resources, "shop-aikv-0", directory);
+      const lastLineOf = (name) =>
+        config.split("\n").findLast((line) => line.startsWith(`${name} `));
+      assert.deepEqual(
+        ["appendonly", "maxmemory", "min-replicas-to-write", "protected-mode"]
+          .map(lastLineOf),
+        [
+          "appendonly yes",
+          "maxmemory 256mb",
+          "min-replicas-to-write 1",
+          "protected-mode yes",
+        ],
+      );
+    } finally {
+      await Deno.remove(directory, { recursive: true });
+    }
+  },
+);

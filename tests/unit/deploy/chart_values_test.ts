@@ -67,7 +67,11 @@ programTest(
 );
 
 programTest(["helm"], "the values of acacf855 keep working", async () => {
-  const own = { auth: { ...released.auth, password: "secret" } };
+  const own = {
+    auth: { ...released.auth, password: "secret" },
+    // It repeats a line of the chart's own.
+    valkeyConfig: released.valkeyConfig,
+  };
   const replica = { ...released.replica, enabled: true };
   const expected = await render({ ...own, replica: { enabled: true } });
   assert.deepEqual(await render({ ...released, ...own, replica }), expected);

@@ -7,17 +7,28 @@ metadata:
     {{- include "aikv.labels" . | nindent 4 }}
 data:
   aikv.conf: |
-    {{- .Values.valkeyConfig | trim | nindent 4 }}
-    dir /data
+    appendonly yes
     loglevel {{ .Values.valkeyLogLevel }}
     protected-mode no
+    {{- if .Values.tls.enabled }}
+    tls-auth-clients {{ ternary "yes" "no" .Values.tls.requireClientCertificate }}
+    {{- end }}
+    {{- if .Values.replica.enabled }}
+    repl-diskless-sync {{ ternary "yes" "no" .Values.replica.disklessSync }}
+    min-replicas-to-write {{ .Values.replica.minReplicasToWrite }}
+    min-replicas-max-lag {{ .Values.replica.minReplicasMaxLag }}
+    {{- end }}
+    {{- /* The last line of an option counts: the user's override those above, not those below. */}}
+    {{- with .Values.valkeyConfig }}
+    {{- trim . | nindent 4 }}
+    {{- end }}
+    dir /data
     {{- if .Values.tls.enabled }}
     port 0
     tls-port 6379
     tls-cert-file /tls/{{ .Values.tls.serverPublicKey }}
     tls-key-file /tls/{{ .Values.tls.serverKey }}
     tls-ca-cert-file /tls/{{ .Values.tls.caPublicKey }}
-    tls-auth-clients {{ ternary "yes" "no" .Values.tls.requireClientCertificate }}
     tls-replication yes
     {{- if $isCluster }}
     tls-cluster yes
@@ -37,11 +48,6 @@ data:
     {{- if or .Values.metrics.enabled $isCluster }}
     metrics-port 9121
     metrics-bind 0.0.0.0
-    {{- end }}
-    {{- if .Values.replica.enabled }}
-    repl-diskless-sync {{ ternary "yes" "no" .Values.replica.disklessSync }}
-    min-replicas-to-write {{ .Values.replica.minReplicasToWrite }}
-    min-replicas-max-lag {{ .Values.replica.minReplicasMaxLag }}
     {{- end }}
     {{- if and .Values.auth.enabled .Values.auth.aclConfig }}
     {{- .Values.auth.aclConfig | nindent 4 }}
