@@ -170,7 +170,11 @@ export interface OpenOptions {
   readonly onLog?: (line: string) => void;
   /** Neither shares the directory with a later `open`, nor joins an earlier one. */
   readonly exclusive?: boolean;
-  /** Loads Lua, JSONPath and search now, so that no later command needs the network or a file of the package. */
+  /**
+   * `true` loads Lua, JSONPath and search now, so that no later command needs the network or a
+   * file of the package. By default, a browser downloads them in the background for a
+   * directory; `false` leaves each until it is needed.
+   */
   readonly preload?: boolean;
   /**
    * The milliseconds for which `open` and calls wait for an owner that is silent, or for a lock.

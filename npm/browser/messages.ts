@@ -3,20 +3,22 @@
 import type { Settings } from "../../src/sharing/settings.ts";
 import type { OwnerOptions } from "../owner/open.ts";
 
+/** The URLs of the program's files, by their paths. */
+export type FileUrls = Readonly<Record<string, string>>;
+
 /** The first message to the worker. */
 export interface Beginning {
   /** Of the directory; undefined for data in memory. */
   readonly name: string | undefined;
   readonly options: OwnerOptions;
-  /** The URLs of the program's files, by their paths. */
-  readonly files: Readonly<Record<string, string>>;
+  readonly files: FileUrls;
   readonly inherited: Settings | undefined;
 }
 
-/** The second brings the port of the page's own session. */
-export interface Arrival {
-  readonly port: MessagePort;
-}
+/** Later ones bring the port of the page's own session, and the page's copies of the files. */
+export type Arrival =
+  | { readonly port: MessagePort }
+  | { readonly copies: FileUrls };
 
 export type Report =
   | { readonly kind: "log"; readonly line: string }

@@ -21,17 +21,19 @@ import {
   survey,
   tryLock,
 } from "./channels.ts";
-import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
 import {
-  copyFiles,
+  type Beginning,
   type FileUrls,
-  findFiles,
-  startWorker,
-  workerFailure,
-} from "./program.ts";
+  NO_SECRETS,
+  type Report,
+} from "./messages.ts";
+import { copyFiles, findFiles, startWorker, workerFailure } from "./program.ts";
 
 /** So long a newcomer leaves the lock to the members, whose timers are slow in a hidden tab. */
 const YIELD_MS = 5000;
+
+/** Without copies, a file is fetched when it is needed, and a failure is reported then. */
+function ignore(): void {}
 
 /** Resolves to whether the worker has become the owner. */
 function begin(
@@ -67,6 +69,7 @@ class BrowserPlace implements Place {
   /** Aborts when the page is about to be frozen. */
   #awake = new AbortController();
   #isMember = false;
+  #copies: FileUrls | undefined = undefined;
 
   constructor(directory: string | undefined, options: OpenOptions) {
     this.directory = directory;
@@ -95,18 +98,20 @@ class BrowserPlace implements Place {
   async own(inherited: Settings | undefined): Promise<OwnerPort | undefined> {
     const [name, { signal }] = [this.#name, this.#awake];
     if (name !== undefined && (await survey(name)).isLocked) return undefined;
-    const start = async (
-      files: Promise<FileUrls>,
-    ): Promise<OwnerPort | undefined> =>
-      await this.#start(await files, inherited, signal);
-    if (!this.hasCopies) return await start(findFiles());
+    const fromSite = async (): Promise<OwnerPort | undefined> =>
+      await this.#start(await findFiles(), inherited, signal);
+    if (this.#copies === undefined) return await fromSite();
     // A content security policy may forbid the copies.
-    return await start(copyFiles()).catch(() => start(findFiles()));
+    return await this.#start(this.#copies, inherited, signal).catch(fromSite);
   }
 
-  /** Whether it keeps the program's files, to take over without the network. */
-  get hasCopies(): boolean {
-    return this.#options.preload === true && this.#name !== undefined;
+  /**
+   * Keeps the program's files for a directory. Other tabs depend on this one, also when the
+   * network is down or the site has moved on to another release.
+   */
+  async keepCopies(): Promise<FileUrls | undefined> {
+    if (this.#name === undefined || this.#options.preload === false) return;
+    return this.#copies = await copyFiles();
   }
 
   async #start(
@@ -139,6 +144,10 @@ class BrowserPlace implements Place {
     if (!isOwner) return undefined;
     const { port1, port2 } = new MessageChannel();
     worker.postMessage({ port: port2 }, [port2]);
+    this.keepCopies().then(
+      (copies) => copies && worker.postMessage({ copies }),
+      ignore,
+    );
     return { ...portOn(new PortStream(port1), NO_SECRETS), close: terminate };
   }
 
@@ -198,13 +207,25 @@ function followLifecycle(link: Link, place: BrowserPlace): () => void {
   return stop;
 }
 
+/**
+ * A browser may evict a site's data unless they are marked as persistent. Only a page can ask
+ * for that, and Firefox lets the user answer, so nothing waits for it.
+ */
+async function requestPersistence({ onLog }: OpenOptions): Promise<void> {
+  const { storage } = navigator;
+  if (await storage.persisted() || await storage.persist?.()) return;
+  onLog?.(
+    "The browser has not granted persistent storage: it may evict the database when its disk is full.",
+  );
+}
+
 /** Resolves when it has joined the database of a directory, or started one in memory. */
 export async function linkTo(
   directory: string | undefined,
   options: OpenOptions,
 ): Promise<Link> {
   const place = new BrowserPlace(directory, options);
-  if (place.hasCopies) await copyFiles();
+  if (options.preload) await place.keepCopies();
   const link = new Link(place, options);
   const stop = directory === undefined
     ? () => {}
@@ -213,7 +234,10 @@ export async function linkTo(
     stop();
     throw error;
   });
-  if (directory !== undefined) place.announce();
+  if (directory === undefined) return link;
+  place.announce();
+  place.keepCopies().catch(ignore);
+  requestPersistence(options).catch(ignore);
   return link;
 }
 

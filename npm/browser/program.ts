@@ -6,9 +6,7 @@
  */
 
 import { type Failure, failure } from "../../src/sharing/errors.ts";
-
-/** The URLs of the program's files, by their paths. */
-export type FileUrls = Readonly<Record<string, string>>;
+import type { FileUrls } from "./messages.ts";
 
 type InlinedFiles = Readonly<Record<string, Uint8Array<ArrayBuffer>>>;
 
@@ -75,7 +73,11 @@ function newWorker(url: string): Worker {
 async function download(url: string): Promise<ArrayBuffer> {
   try {
     const response = await fetch(url);
-    return response.ok ? await response.arrayBuffer() : new ArrayBuffer(0);
+    // A single-page application answers every unknown path with its page.
+    const isPage = response.headers.get("content-type")?.includes("html");
+    return response.ok && !isPage
+      ? await response.arrayBuffer()
+      : new ArrayBuffer(0);
   } catch {
     return new ArrayBuffer(0);
   }

@@ -5,7 +5,7 @@ import { CodeUnavailable } from "../../src/base/lazy_code.ts";
 import { Queue } from "../../src/base/queue.ts";
 import { wordsOf } from "../../src/sharing/errors.ts";
 import { builtIn } from "./builtins/worker.ts";
-import type { Arrival, Beginning, Report } from "./messages.ts";
+import type { Arrival, Beginning, FileUrls, Report } from "./messages.ts";
 
 /** A dedicated worker may wait for the network, which lets a command load what it needs. */
 interface Scope {
@@ -47,21 +47,40 @@ function download(url: string): Uint8Array<ArrayBuffer> {
   return new Uint8Array(request.response);
 }
 
+/** Where the site has the program's files. */
+let files: FileUrls = {};
+/** The page's copies of them, which outlast the network and a deployment. */
+let copies: FileUrls = {};
+
+function load<Result>(path: string, from: (url: string) => Result): Result {
+  if (!(path in files)) {
+    throw new Error(`a browser has no ${path.split(".")[0]}`);
+  }
+  try {
+    if (path in copies) return from(copies[path]);
+  } catch {
+    // A content security policy may forbid the copies.
+  }
+  return from(files[path]);
+}
+
 /** The fingerprint of the first chunk, which all others must have. */
 let build: unknown;
 
 /** After a deployment, a chunk's URL may lead to a page, or to the chunk of another release. */
-function fetchChunk(file: string, urlOf: (path: string) => string): Chunk {
+function fetchChunk(file: string): Chunk {
   return (module, require, bundleUrl) => {
     try {
-      scope.aikvChunk = undefined;
-      scope.importScripts(urlOf(file));
-      const chunk = scope.aikvChunk as Chunk | undefined;
-      if (chunk === undefined) throw new Error("it is not a file of AiKv");
-      chunk(module, require, bundleUrl);
-      if (module.exports.build !== (build ??= module.exports.build)) {
-        throw new Error("it belongs to another release; reload the page");
-      }
+      load(file, (url) => {
+        scope.aikvChunk = undefined;
+        scope.importScripts(url);
+        const chunk = scope.aikvChunk as Chunk | undefined;
+        if (chunk === undefined) throw new Error("it is not a file of AiKv");
+        chunk(module, require, bundleUrl);
+        if (module.exports.build !== (build ??= module.exports.build)) {
+          throw new Error("it belongs to another release; reload the page");
+        }
+      });
     } catch (error) {
       throw new CodeUnavailable(file, error);
     }
@@ -79,23 +98,23 @@ const core = new Promise<ArrayBuffer>((resolve) =>
 );
 
 async function begin(beginning: Beginning): Promise<void> {
-  const urlOf = (path: string): string => {
-    if (path in beginning.files) return beginning.files[path];
-    throw new Error(`a browser has no ${path.split(".")[0]}`);
-  };
+  files = beginning.files;
   const linker = new Linker({
     url: "",
     builtIn,
-    chunk: (name) => fetchChunk(`${name}.js`, urlOf),
+    chunk: (name) => fetchChunk(`${name}.js`),
   });
   const { own } = linker.load("server").entry as typeof import("./own.ts");
   const coreBytes = new Uint8Array(await core);
   const readFile = (path: string): Uint8Array<ArrayBuffer> =>
     path === "wasm/aikv.wasm" && coreBytes.length > 0
       ? coreBytes
-      : download(urlOf(path));
+      : load(path, download);
   const take = await own(beginning, { readFile, report });
-  scope.onmessage = ({ data }) => take?.((data as Arrival).port);
+  scope.onmessage = ({ data }: MessageEvent<Arrival>) => {
+    if ("copies" in data) copies = data.copies;
+    else take?.(data.port);
+  };
 }
 
 provideSetImmediate();

@@ -5,6 +5,7 @@ import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, valueOf } from "../../src/base/resp/values.ts";
 import { rejection } from "../../src/sharing/errors.ts";
 import type { Subscription } from "../aikv.d.ts";
+import { warn } from "../options.ts";
 import type { Link } from "./link.ts";
 
 /** Closes a connection. Resolves when its calls have failed. */
@@ -37,7 +38,11 @@ export function follow(link: Link, feed: Feed): Promise<Subscription> {
   const started = withResolvers<Subscription | Promise<never>>();
   const ended = withResolvers<void>();
   let hasStarted = false;
-  const close = (): Promise<void> => disconnect(link, connection);
+  let isWanted = true;
+  const close = (): Promise<void> => {
+    isWanted = false;
+    return disconnect(link, connection);
+  };
   const fail = (error: Error): void => {
     if (!hasStarted) started.resolve(rejection(error));
     hasStarted = true;
@@ -63,6 +68,14 @@ export function follow(link: Link, feed: Feed): Promise<Subscription> {
     },
     onFailure(error): void {
       link.pacer.busyCount--;
+      // A live query reports this itself, and so does a database that ends.
+      const isOpen = !link.isClosing && link.member.ending === undefined;
+      if (hasStarted && isWanted && isOpen && verb === "feed") {
+        warn(
+          "AIKV_SUBSCRIPTION_ENDED",
+          `a subscription has ended: ${error.message}`,
+        );
+      }
       fail(error);
       ended.resolve();
     },

@@ -23,6 +23,10 @@ const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 100;
 /** One attempt on a busy machine must not use up the patience. */
 const ATTEMPT_MS_MAX = 200;
+/** After a failed takeover. A slow one is repeated less often, so that it takes a tenth of the time. */
+const TAKEOVER_RETRY_MS_MIN = 1000;
+const TAKEOVER_RETRY_MS_MAX = 30_000;
+const TAKEOVER_RETRY_FACTOR = 10;
 /** An owner that is silent for so long is asked for a sign of life. */
 const PING_MS = 1000;
 const PINGS_MIN = 4;
@@ -176,15 +180,22 @@ export class Member {
     this.#become("searching");
     const [count, startMs] = [this.#searchCount, parts.monotonicMs()];
     parts.search(this.#settings, this.#waitedMs, (finding) => {
+      const tookMs = parts.monotonicMs() - startMs;
       if (count !== this.#searchCount) {
         if (finding.kind === "port") finding.port.close();
       } else if (finding.kind === "port") this.#greet(finding.port);
-      else if (finding.kind === "failed") this.#giveUp(finding.error, true);
-      else {
-        const tookMs = parts.monotonicMs() - startMs;
-        this.#retry(finding.address, Math.min(tookMs, ATTEMPT_MS_MAX));
-      }
+      else if (finding.kind === "failed") this.#postpone(finding.error, tookMs);
+      else this.#retry(finding.address, Math.min(tookMs, ATTEMPT_MS_MAX));
     });
+  }
+
+  /** It could not become the owner. The cause may pass, such as a lost network, so subscriptions stay. */
+  #postpone(error: Failure, tookMs: number): void {
+    const delayMs = Math.max(
+      TAKEOVER_RETRY_MS_MIN,
+      TAKEOVER_RETRY_FACTOR * tookMs,
+    );
+    this.#giveUp(error, false, Math.min(delayMs, TAKEOVER_RETRY_MS_MAX));
   }
 
   #retry(address: string | undefined, tookMs: number): void {
@@ -218,15 +229,20 @@ export class Member {
     }, delayMs);
   }
 
-  /** @param isFinal another search would fail too, so subscriptions end */
-  #giveUp(error: Failure, isFinal: boolean): void {
+  /**
+   * @param isFinal another search would fail too, so subscriptions end
+   * @param delayMs before it searches again for them, unless a new call comes first
+   */
+  #giveUp(error: Failure, isFinal: boolean, delayMs: number = 0): void {
     const isEnding = this.#outstanding.isEnding;
     this.#become("idle");
     if (isEnding) this.#ending = closed("database");
     this.#outstanding.fail(error, isFinal || isEnding);
     this.#parts.onJoined(error);
     if (isEnding) this.#close();
-    else if (this.#outstanding.isListening) this.join();
+    else if (this.#phase === "idle" && this.#outstanding.isListening) {
+      this.#setTimer(() => this.join(), delayMs);
+    }
   }
 
   // ----------------------------------------------------------------- attached

@@ -16,7 +16,7 @@ const TOOLS = [
 /** It needs the core, a chunk, and the second WASM module. */
 const PAGE_PROGRAM = `import { open } from "aikv";
 globalThis.outcome = (async () => {
-  const db = await open("data");
+  const db = await open("data", { preload: false });
   await db.ftCreate("i", "SCHEMA", "t", "TEXT");
   await db.hset("h", "t", "dogs");
   return [await db.eval("return 7", 0), await db.ftSearch("i", "dog", "NOCONTENT")];

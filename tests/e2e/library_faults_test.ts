@@ -84,7 +84,7 @@ pageTest(
   "a chunk that cannot be loaded fails one command",
   async (page, site) => {
     await page.evaluate(async () =>
-      void (globalThis.db = await aikv.open("data"))
+      void (globalThis.db = await aikv.open("data", { preload: false }))
     );
     for (const [file, command, reply] of NEEDS) {
       const before = await page.evaluate(() => db.info("persistence"));

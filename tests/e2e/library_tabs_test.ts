@@ -1,6 +1,7 @@
 /** Tabs that share a database, while the owner's page is left, frozen or closed. */
 
 import { strict as assert } from "node:assert";
+import { until } from "../_support/contents.ts";
 import { overrideProgram } from "./_pages.ts";
 import { followLink, freeze, goBack, tabsTest } from "./_tabs.ts";
 
@@ -120,5 +121,92 @@ tabsTest(
     assert.equal(await evaluate(1), 1);
     await first.close();
     assert.equal(await evaluate(2), 2);
+  },
+);
+
+/** Without the type, Firefox reports an error of the page. */
+const notFound = () =>
+  new Response(null, {
+    status: 404,
+    headers: { "content-type": "text/javascript" },
+  });
+
+tabsTest(
+  "a subscription outlasts a takeover that fails for want of the site's files",
+  async (newTab, site) => {
+    const [first, second] = [await newTab(), await newTab()];
+    await join(first);
+    await second.evaluate(async () => {
+      globalThis.db = await aikv.open("data", { preload: false });
+      await db.subscribe("news", (n) => globalThis.seen = Number(n));
+    });
+    overrideProgram(site, notFound);
+    await first.close();
+    // The first call may have gone to the last owner.
+    await until(
+      "the takeover has failed",
+      () =>
+        second.evaluate(() =>
+          db.ping().then(() => false, ({ code }) => code === "AIKV_NOT_STARTED")
+        ),
+    );
+    site.overrides.clear();
+    // It takes over without another call.
+    await until(
+      "it owns the database",
+      () =>
+        second.evaluate(async () =>
+          (await navigator.locks.query()).held.some(({ name }) =>
+            name.startsWith("aikv-owner")
+          )
+        ),
+    );
+    assert.equal(await second.evaluate(() => db.publish("news", 7)), 1);
+    await sees(second, 7);
+  },
+);
+
+tabsTest(
+  "an owner whose release is gone from the site still loads code for the others",
+  async (newTab, site) => {
+    const [first, second] = [await newTab(), await newTab()];
+    await first.evaluate(() => {
+      const { postMessage } = Worker.prototype;
+      globalThis.copied = new Promise((resolve) => {
+        Worker.prototype.postMessage = function (message, ...rest) {
+          postMessage.call(this, message, ...rest);
+          if (message.copies) resolve();
+        };
+      });
+    });
+    await join(first);
+    await first.evaluate(() => copied);
+    overrideProgram(site, notFound);
+    await join(second);
+    assert.deepEqual(
+      await second.evaluate(async () => {
+        await db.ftCreate("i", "SCHEMA", "t", "TEXT");
+        await db.hset("h", "t", "dogs");
+        return await db.ftSearch("i", "dog", "NOCONTENT");
+      }),
+      [1, "h"],
+    );
+  },
+);
+
+tabsTest(
+  "a page asks for persistent storage for a directory, and logs a refusal",
+  async (newTab) => {
+    const tab = await newTab();
+    const [counts, line] = await tab.evaluate(async () => {
+      let count = 0;
+      navigator.storage.persist = () => Promise.resolve(count++ < 0);
+      await aikv.open();
+      const counts = [count];
+      const line = await new Promise((onLog) => aikv.open("data", { onLog }));
+      return [[...counts, count], line];
+    });
+    assert.deepEqual(counts, [0, 1]);
+    assert.match(line, /not granted persistent storage/);
   },
 );
