@@ -1,4 +1,10 @@
-/** Inner calls of the runtime, which are used where they exist. Each use has a fallback. */
+/**
+ * Private calls of Deno. Any release may change what they do and keep their names, so they
+ * are used only in the version that the tests run on. Each use has a fallback.
+ */
+
+/** The version that `.ci/run` pins. */
+export const TESTED_VERSION = "2.9.10";
 
 /** The calls with which streams bypass `Deno.Conn` (docs/internals/decisions/0012). */
 export interface RuntimeCore {
@@ -28,59 +34,16 @@ export interface LoopCore extends RuntimeCore {
   cancelTimer(timer: RuntimeTimer): void;
 }
 
-const STREAM_MEMBERS: Record<keyof RuntimeCore, string> = {
-  read: "function",
-  write: "function",
-  internalRidSymbol: "symbol",
-};
-
-const LOOP_MEMBERS: Record<keyof LoopCore, string> = {
-  ...STREAM_MEMBERS,
-  internalFdSymbol: "symbol",
-  setUpAsyncStub: "function",
-  hasPromise: "function",
-  hasTickScheduled: "function",
-  getActiveImmediateCount: "function",
-  runMicrotasks: "function",
-  __processTimers: "function",
-  createTimer: "function",
-  cancelTimer: "function",
-};
-
-type Core = Record<string, unknown>;
-
-function findCore(): Core | undefined {
+function findCore(): LoopCore | undefined {
+  if (Deno.version.deno !== TESTED_VERSION) return undefined;
   const deno = Deno as unknown as
-    & Record<symbol, { core?: Core } | undefined>
-    & { internal?: symbol };
-  return deno.internal && deno[deno.internal]?.core;
+    & Record<symbol, { core: LoopCore }>
+    & { internal: symbol };
+  return deno[deno.internal].core;
 }
 
-/** The members that a runtime's inner calls lack, or have with another type. */
-export function missingMembers(
-  core: Core | undefined = findCore(),
-  types: Record<string, string> = LOOP_MEMBERS,
-): string[] {
-  return Object.keys(types).filter((name) => {
-    const found: string = typeof core?.[name];
-    return found !== types[name];
-  });
-}
-
-function coreWith<Calls>(
-  types: Record<keyof Calls, string>,
-): Calls | undefined {
-  const core = findCore();
-  return missingMembers(core, types).length === 0 ? core as Calls : undefined;
-}
-
-/** Undefined in a runtime without these calls. */
-export const runtimeCore: RuntimeCore | undefined = coreWith<RuntimeCore>(
-  STREAM_MEMBERS,
-);
-
-/** Undefined in a runtime without these calls. */
-export const loopCore: LoopCore | undefined = coreWith<LoopCore>(LOOP_MEMBERS);
+/** Undefined in any other version than the tested one. */
+export const runtimeCore: LoopCore | undefined = findCore();
 
 /** The number that the runtime keeps in one of its objects under `key`, if there is one. */
 export function hiddenNumber(owner: object, key: symbol): number | undefined {

@@ -1,7 +1,7 @@
 /** The choice between the reactor and the runtime's streams. */
 
 import type { EventLoop } from "../../base/platform.ts";
-import { missingMembers } from "./_runtime_core.ts";
+import { runtimeCore, TESTED_VERSION } from "./_runtime_core.ts";
 import type { SocketCalls } from "./_socket_calls.ts";
 import { DenoNetwork } from "./network.ts";
 import { Reactor } from "./reactor/mod.ts";
@@ -20,12 +20,8 @@ export async function openReactor(
 }
 
 /** What the reactor needs, for the log of a server that has none. */
-export function reactorNeeds(
-  missing: readonly string[] = missingMembers(),
-): string {
-  return missing.length > 0
-    ? `internal members that Deno ${Deno.version.deno} lacks: ${
-      missing.join(", ")
-    }`
+export function reactorNeeds(): string {
+  return runtimeCore === undefined
+    ? `Deno ${TESTED_VERSION}, with whose internal calls it is tested, not ${Deno.version.deno}`
     : "Linux with glibc, the FFI permission, and the network permission for 127.0.0.1 without a port";
 }

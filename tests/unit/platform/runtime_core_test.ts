@@ -1,15 +1,30 @@
 import assert from "node:assert/strict";
-import {
-  loopCore,
-  missingMembers,
-} from "../../../src/platform/deno/_runtime_core.ts";
-import { reactorNeeds } from "../../../src/platform/deno/sockets.ts";
+import { TESTED_VERSION } from "../../../src/platform/deno/_runtime_core.ts";
+import { repositoryRoot, startServer } from "../../_support/mod.ts";
+import { temporaryDirectory } from "../../_support/temporary.ts";
 
-Deno.test("the pinned Deno has all that the reactor needs, and the log would name what another lacks", () => {
-  assert.deepEqual(missingMembers(), []);
-  const changed = { ...loopCore, hasPromise: undefined, createTimer: 1 };
-  assert.match(
-    reactorNeeds(missingMembers(changed)),
-    /Deno \d+\.\d+\S+ lacks: hasPromise, createTimer$/,
+Deno.test("the private calls of Deno are used in the version that CI tests", () => {
+  const script = Deno.readTextFileSync(`${repositoryRoot}.ci/run`);
+  assert.equal(script.match(/DENO_VERSION=(\S+)/)[1], TESTED_VERSION);
+});
+
+Deno.test("on any other version, a server touches none of them, and says why it has no reactor", async () => {
+  const main = `${await temporaryDirectory()}/main.ts`;
+  Deno.writeTextFileSync(
+    main,
+    `Object.defineProperty(Deno, "version", { value: { ...Deno.version, deno: "9.0.0" } });
+    Object.defineProperty(Deno, "internal", { get() { throw new Error("private"); } });
+    const { Archive } = await import("${repositoryRoot}bundle/runtime/archive.ts");
+    const { Loader } = await import("${repositoryRoot}bundle/runtime/loader.ts");
+    const { BUNDLE, PROGRAM } = await import("${repositoryRoot}bundle/output.ts");
+    await new Loader(new Archive(BUNDLE), PROGRAM.href).load("server").entry.main();`,
   );
+  await using server = await startServer({
+    binary: `${repositoryRoot}bin/aikv-server`,
+    options: ["--reactor", "yes", "--io-threads", "1"],
+    environment: { AIKV_MAIN: main },
+  });
+  using client = await server.connect();
+  assert.match(await client.call("INFO", "server"), /aikv_socket_io:streams/);
+  await server.waitForLog(/reactor needs Deno \S+, .* not 9\.0\.0/);
 });

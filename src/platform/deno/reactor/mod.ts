@@ -15,7 +15,7 @@ import { setImmediate } from "node:timers";
 import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
 import { type EndNames, namesOf } from "../_conn_stream.ts";
-import { loopCore } from "../_runtime_core.ts";
+import { runtimeCore } from "../_runtime_core.ts";
 import { takeRuntimeIo, watchRuntimeIo } from "../_runtime_io.ts";
 import {
   EPOLLET,
@@ -112,8 +112,8 @@ export class Reactor implements StreamHost, AcceptorHost {
     calls: SocketCalls,
     hasBell: boolean,
   ): Promise<Reactor | undefined> {
-    if (loopCore === undefined) return undefined;
-    const runtime = await RuntimeLoop.open(loopCore, calls);
+    if (runtimeCore === undefined) return undefined;
+    const runtime = await RuntimeLoop.open(runtimeCore, calls);
     const set = runtime === undefined ? -1 : calls.createSet();
     const timer = set < 0 ? -1 : calls.createTimer();
     if (timer < 0 || !calls.watch(set, timer, 0, EPOLLIN | EPOLLET)) {
