@@ -225,7 +225,7 @@ export async function compileChunksOf(
   );
 }
 
-/** The sections of the bundle, without code caches. */
+/** The sections of the bundle. */
 export async function compileChunks(): Promise<Sections> {
   const [chunks, ...workers] = await Promise.all([
     compileChunksOf(SERVER_ENTRY),

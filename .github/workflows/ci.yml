@@ -22,7 +22,7 @@ jobs:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.6
+          deno-version: 2.9.10
           cache: true
       - run: deno task build
       - run: deno task check
@@ -40,7 +40,7 @@ jobs:
           node-version: 20
       - name: Build, serve and answer
         run: |
-          npx --yes deno@2.9.6 task start &
+          npx --yes deno@2.9.10 task start &
           curl --silent --show-error --fail --output /dev/null --retry 300 \
             --retry-delay 1 --retry-connrefused http://127.0.0.1:8379/
           exec 3<>/dev/tcp/127.0.0.1/6379
@@ -49,7 +49,7 @@ jobs:
           printf 'SHUTDOWN NOSAVE\r\n' >&3
           wait $!
           test "$reply" = $'+PONG\r'
-      - run: npx --yes deno@2.9.6 task test
+      - run: npx --yes deno@2.9.10 task test
 
   test:
     runs-on: ubuntu-latest

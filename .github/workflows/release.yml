@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.6
+          deno-version: 2.9.10
       - name: Check that the tag is the version
         run: grep -F "AIKV_VERSION = \"${GITHUB_REF_NAME#v}\"" src/base/version.ts
       - run: deno task compile
@@ -79,7 +79,7 @@ jobs:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.6
+          deno-version: 2.9.10
       - uses: actions/setup-node@v4
         with:
           node-version: 24

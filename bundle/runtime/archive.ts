@@ -70,7 +70,7 @@ export class Archive {
 }
 
 /** Frees the bytes now instead of in some later garbage collection. */
-export function release(bytes: Uint8Array<ArrayBuffer>): void {
+function release(bytes: Uint8Array<ArrayBuffer>): void {
   bytes.buffer.transfer(0);
 }
 

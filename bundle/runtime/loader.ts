@@ -2,8 +2,7 @@
 
 // deno-lint-ignore-file no-process-global -- Deno loads the global on first use.
 
-import type { Script } from "node:vm";
-import { type Archive, release } from "./archive.ts";
+import type { Archive } from "./archive.ts";
 import { Linker } from "./linker.ts";
 
 /** The text around the code of a chunk. */
@@ -12,34 +11,19 @@ export const CHUNK_END = "})";
 /** The start of a chunk's file name in stack traces. */
 export const SCRIPT_PREFIX = "aikv-bundle:";
 
-/** Compiles each chunk with its code cache. */
+/** Links the chunks of an archive. An indirect `eval` starts faster than `node:vm`. */
 export class Loader extends Linker {
-  /** The chunks that have been compiled, in that order. */
-  readonly scripts: Map<string, Script> = new Map();
-  readonly #archive: Archive;
-
   /** `url` is the `import.meta.url` of all modules. */
   constructor(archive: Archive, url: string) {
     super({
       url,
-      chunk: (name) => this.#compile(name).runInThisContext(),
+      chunk: (name) =>
+        globalThis.eval(
+          `${
+            archive.text(`${name}.js`)
+          }\n//# sourceURL=${SCRIPT_PREFIX}${name}`,
+        ),
       builtIn: (specifier) => process.getBuiltinModule(specifier)!,
     });
-    this.#archive = archive;
-  }
-
-  /** If V8 rejects the code cache, as from another version, it compiles the text. */
-  #compile(name: string): Script {
-    const archive = this.#archive;
-    const { Script } = process.getBuiltinModule("node:vm");
-    const cache = `${name}.cache`;
-    const cachedData = archive.has(cache) ? archive.bytes(cache) : undefined;
-    const script = new Script(archive.text(`${name}.js`), {
-      filename: SCRIPT_PREFIX + name,
-      cachedData,
-    });
-    if (cachedData !== undefined) release(cachedData);
-    this.scripts.set(name, script);
-    return script;
   }
 }

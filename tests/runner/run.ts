@@ -34,17 +34,6 @@ function environmentOf(tier: Tier): Record<string, string> {
   );
 }
 
-/** Remakes the bundle's code cache if it is for other V8 flags than the tier's. */
-async function rebundle(env: Record<string, string>): Promise<boolean> {
-  if (env.AIKV_V8_FLAGS === undefined) return true;
-  const { success } = await new Deno.Command(Deno.execPath(), {
-    args: ["task", "--quiet", "build-server"],
-    cwd: repositoryRoot,
-    env,
-  }).spawn().status;
-  return success;
-}
-
 /** Downloads and transpiles the imports once, and has `deno test` check the flags. */
 async function prepare(
   jobs: readonly Job[],
@@ -81,8 +70,7 @@ async function main(): Promise<number> {
   console.log(`Running ${jobs.length} jobs, ${options.workers} at a time`);
   const settings = Object.entries(env).map((each) => each.join("=")).join(" ");
   if (settings !== "") console.log(settings);
-  const steps = await Promise.all([rebundle(env), prepare(jobs, options)]);
-  if (steps.includes(false)) return 1;
+  if (!await prepare(jobs, options)) return 1;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     Deno.addSignalListener(signal, () => run.interrupt());
   }

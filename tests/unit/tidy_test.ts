@@ -98,7 +98,7 @@ Deno.test("every source file is reachable from the program, the build or a test"
     ["npm/server.ts", "npm/mod.ts"].includes(path) ||
     /^npm\/browser\/(mod|own|worker)\.ts$/.test(path) ||
     path === "src/bin/executable_tools.ts" ||
-    ["bundle/runtime/main.ts", "bundle/warm_up.ts"].includes(path) ||
+    path === "bundle/runtime/main.ts" ||
     /^src\/bin\/\w+_worker\.ts$/.test(path) ||
     /^asm\/types\/\w+\/constants\.ts$/.test(path) ||
     /^tests\/unit\/types\/\w+\/fixture\.ts$/.test(path) ||

@@ -247,7 +247,7 @@ export class Engine implements AsyncDisposable {
       HOSTNAME: spec.name,
       NO_COLOR: "1",
       AIKV_DENO: "/image/deno",
-      // Those of the tier, for which the bundle has its code cache.
+      // Those of the tier, which save CPU time.
       AIKV_V8_FLAGS: Deno.env.get("AIKV_V8_FLAGS") ?? "",
       ...image.variables,
       ...spec.variables,

@@ -4,10 +4,12 @@ import { BUNDLE, PROGRAM } from "../../../bundle/output.ts";
 import { Archive } from "../../../bundle/runtime/archive.ts";
 import { Loader } from "../../../bundle/runtime/loader.ts";
 
-const loader = new Loader(new Archive(BUNDLE), PROGRAM.href);
-loader.scripts.set = (name, script): typeof loader.scripts => {
-  const isCached = script.cachedDataRejected === false;
-  console.log(`<${name}${isCached ? "" : " without its cache"}>`);
-  return loader.scripts;
-};
+class ReportingArchive extends Archive {
+  override text(name: string): string {
+    console.log(`<${name.replace(/\.js$/, "")}>`);
+    return super.text(name);
+  }
+}
+
+const loader = new Loader(new ReportingArchive(BUNDLE), PROGRAM.href);
 await (loader.load("server").entry.main as () => Promise<void>)();

@@ -29,13 +29,16 @@ async function open(chunks: Record<string, string>): Promise<Archive> {
 
 Deno.test("a chunk loads when an export is first read, and its bindings are live", async () => {
   using archive = await open({
+    state: "{ loaded: [] }",
     a: `{ b: require("b:m") }`,
-    b: "((n) => ({ get count() { return ++n; } }))(0)",
+    b: `require("state:m").loaded.push("b") && ((n) => ({ get count() { return ++n; } }))(0)`,
   });
   const loader = new Loader(archive, "");
   const b = loader.load("a").m.b as { count: number };
-  assert.deepEqual([...loader.scripts.keys()], ["a"]);
+  const { loaded } = loader.load("state").m;
+  assert.deepEqual(loaded, []);
   assert.deepEqual([b.count, b.count], [1, 2]);
+  assert.deepEqual(loaded, ["b"]);
   assert.equal(Object.getPrototypeOf(b), loader.load("b").m);
 });
 

@@ -5,7 +5,7 @@ import { BUNDLE } from "../../../bundle/output.ts";
 import { Archive } from "../../../bundle/runtime/archive.ts";
 import { repositoryRoot, startServer } from "../../_support/mod.ts";
 
-Deno.test("a server loads only the chunks that it uses, from their code caches", async () => {
+Deno.test("a server loads only the chunks that it uses", async () => {
   await using server = await startServer({
     binary: `${repositoryRoot}bin/aikv-server`,
     options: ["--storage-engine", "memory", "--io-threads", "1"],
