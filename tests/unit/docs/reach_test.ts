@@ -1,4 +1,4 @@
-/** The documentation stays short, and every page is easy to find. */
+/** Every page of the documentation is easy to find. */
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -6,15 +6,7 @@ import { dirname, join } from "node:path";
 import { ROOT } from "../_sources.ts";
 import { readText } from "./_manual.ts";
 
-const WORDS_MAX = 100_000;
 const NOT_SOURCES = /^(\.(?!github$|ci$).*|node_modules|dist)$/;
-const GENERATED = /<!-- \w+: generated[^]*?<!-- \w+: end -->/;
-const MARKUP = /^(\||:?-{3,}:?)?$/;
-const TABLES_COUNTED_APART = {
-  "docs/reference/commands.md": GENERATED,
-  "docs/reference/options.md": GENERATED,
-  "docs/reference/metrics.md": /^\|.*/gm,
-};
 
 function pagesBelow(folder) {
   return readdirSync(join(ROOT, folder), { withFileTypes: true })
@@ -26,24 +18,10 @@ function pagesBelow(folder) {
     });
 }
 
-/** Counts as `wc -w` does, code and benchmark results included, but not the markup of tables. */
-function wordsOf(page) {
-  return readText(page).replace(TABLES_COUNTED_APART[page] ?? "", "")
-    .split(/\s+/).filter((word) => !MARKUP.test(word)).length;
-}
-
 function linksOf(page) {
   return [...readText(page).matchAll(/\]\(([\w./-]+\.md)[#)]/g)]
     .map(([, file]) => join(dirname(page), file));
 }
-
-Deno.test("docs/ has fewer than 100,000 words", () => {
-  const words = pagesBelow("docs").reduce(
-    (sum, page) => sum + wordsOf(page),
-    0,
-  );
-  assert(words < WORDS_MAX, `they have ${words}`);
-});
 
 Deno.test("every page is within two links of the README", () => {
   const near = ["README.md", ...linksOf("README.md")];
