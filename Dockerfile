@@ -26,7 +26,7 @@ RUN deno task build
 FROM denoland/deno:debian-2.9.10
 LABEL org.opencontainers.image.title="AiKv" \
       org.opencontainers.image.description="A Redis-compatible key-value server on Deno and WebAssembly" \
-      org.opencontainers.image.version="0.6.0" \
+      org.opencontainers.image.version="0.7.0" \
       org.opencontainers.image.licenses="MIT"
 
 # The user has the numbers that the server's has in the images of Redis and Valkey:

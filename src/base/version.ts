@@ -2,7 +2,7 @@
  * The version of AiKv itself. `package.json`, the chart and the manual cannot import it,
  * so tests/unit/docs/version_test.ts checks their copies.
  */
-export const AIKV_VERSION = "0.6.0";
+export const AIKV_VERSION = "0.7.0";
 
 /**
  * The Redis version whose commands and replies AiKv offers. Clients read it in
