@@ -164,7 +164,7 @@ async function lower(source: string, keepsNames: boolean): Promise<string> {
   const { code } = await esbuild.transform(
     keepsNames ? await shortenLocals(source) : source,
     {
-      target: "node20.16",
+      target: "node26",
       format: "cjs",
       // The names of AiKv's functions, classes and methods stay, for whoever reads a stack.
       minifyIdentifiers: !keepsNames,

@@ -37,7 +37,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - name: Build, serve and answer
         run: |
           npx --yes deno@2.9.10 task start &
@@ -55,8 +55,7 @@ jobs:
     runs-on: ubuntu-latest
     container:
       # Debian 12 has the Redis 7.0.15 that the differential tests refer to.
-      # Node 20 is the oldest supported line.
-      image: node:20-bookworm
+      image: node:26-bookworm
       # Tests kill processes and wait until they are gone, so orphans must be reaped.
       options: --init
     timeout-minutes: 90

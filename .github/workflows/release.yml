@@ -82,7 +82,7 @@ jobs:
           deno-version: 2.9.10
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: deno task build-npm
       - run: npm install --global npm@11
       - name: Name the repository, which --provenance compares with this workflow's

@@ -81,7 +81,7 @@ Section: database
 Priority: optional
 Installed-Size: $(du -sk "$tree" | cut -f 1)
 Depends: libc6 (>= 2.31), libgcc-s1, init-system-helpers, systemd | systemd-standalone-sysusers
-Suggests: etcd-server, redis-tools, nodejs (>= 20.16)
+Suggests: etcd-server, redis-tools, nodejs (>= 26)
 Description: Redis-compatible key-value server
  Redis data types, scripts, JSON documents, persistence, replication and clusters,
  over the Redis protocol. redis-cli and Redis client libraries work with it.

@@ -10,8 +10,7 @@ export async function findNode(): Promise<
     const { stdout } = await new Deno.Command("node", { args: ["--version"] })
       .output();
     const version = new TextDecoder().decode(stdout).trim();
-    const [major, minor] = version.slice(1).split(".").map(Number);
-    return major > 20 || (major === 20 && minor >= 16)
+    return parseInt(version.slice(1)) >= 26
       ? { path: "node", reason: "" }
       : { path: undefined, reason: ` (skipped: Node.js is ${version})` };
   } catch {

@@ -178,9 +178,8 @@ nodeTest(
           text.includes("open(")
         );
         await writeFile(`${cwd}/readme.mjs`, text);
-        const oldest = Deno.env.get("AIKV_TEST_OLDEST_NODE") ?? "node";
         assert.equal(
-          await outputOf([oldest, "readme.mjs"], { cwd }),
+          await outputOf(["node", "readme.mjs"], { cwd }),
           "hello\n",
         );
       }

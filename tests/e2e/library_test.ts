@@ -14,7 +14,7 @@ import {
 
 const node = await findNode();
 const RUNTIMES = {
-  "Node.js": Deno.env.get("AIKV_TEST_OLDEST_NODE") ?? node.path,
+  "Node.js": node.path,
   "Deno": Deno.execPath(),
   "Bun": Deno.env.get("AIKV_TEST_BUN"),
 };
@@ -52,7 +52,7 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
           () => runLibraryTests(installed, runtime, file, env),
         );
       }
-      // oldest_node_test.ts runs all tests of start() on Node.js.
+      // npm_programs_test.ts runs all tests of start() on Node.js.
       if (isNode) return;
       await t.step("library", async () => {
         // Deno skips the test of preloads.

@@ -1,6 +1,6 @@
 /**
  * The npm package as whoever installs it gets it: packed, in an empty folder.
- * oldest_node_test.ts runs its commands and tools, and library_test.ts its library.
+ * npm_programs_test.ts runs its commands and tools, and library_test.ts its library.
  */
 
 import { strict as assert } from "node:assert";

@@ -152,7 +152,7 @@ export const SOAK: Readonly<Record<string, string>> = {
   "e2e/full_heap": "fills real heaps of 4 GiB",
   "e2e/json_memory": "fills V8's heap with documents of a million elements",
   "e2e/npm_conformance":
-    "repeats units of Redis's suite on Node.js; oldest_node runs every command there in CI",
+    "repeats units of Redis's suite on Node.js; npm_programs runs every command there in CI",
   "e2e/systems/arm64": "emulates another processor",
   "e2e/systems/image":
     "builds the image from nothing; image_test checks its inputs in CI",
@@ -182,7 +182,7 @@ export const LONGEST: readonly string[] = [
   "regress/restore_deletes_before_it_fails",
   "e2e/cluster_admin/day_two",
   "e2e/examples",
-  "e2e/oldest_node",
+  "e2e/npm_programs",
   "e2e/node_alone",
   "compatibility/releases",
   "metamorphic/metamorphic",

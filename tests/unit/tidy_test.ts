@@ -69,19 +69,6 @@ Deno.test("only src/platform and the entry points name Deno, the clock and rando
   assertNone(problems, "Environment outside src/platform");
 });
 
-// The types of the web and of Node.js declare these, so tests/lint/oldest_node.ts misses them.
-Deno.test("only the platforms of Deno and browsers use globals that the oldest Node.js lacks", () => {
-  const newer =
-    /\b((Async)?DisposableStack|SuppressedError|Float16Array|[gs]etFloat16|f16round|navigator|reportError|URLPattern|URL\.parse|new WebSocket)\b/;
-  const problems = srcFiles
-    .filter(({ path }) => !/^src\/platform\/(deno|browser)\//.test(path))
-    .flatMap(({ path, stripped }) => {
-      const name = newer.exec(stripped.codeOnly)?.[0];
-      return name === undefined ? [] : [`${path} uses ${name}`];
-    });
-  assertNone(problems, "Missing in Node.js 20");
-});
-
 Deno.test("every source file is reachable from the program, the build or a test", () => {
   const allText = [...sources.values()]
     .filter(({ path }) =>

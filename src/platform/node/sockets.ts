@@ -41,11 +41,9 @@ const { _createServerHandle: makeHandle } = net as unknown as {
   readonly _createServerHandle?: MakeHandle;
 };
 
-/** On Linux, Node.js 23.1 and later let threads listen on the same port. */
+/** Only Linux spreads the connections of a port over the threads that listen on it. */
 export function canSharePorts(): boolean {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  return process.platform === "linux" &&
-    (major > 23 || major === 23 && minor >= 1);
+  return process.platform === "linux";
 }
 
 /** A {@linkcode ListenError} of an error with a code such as `EADDRINUSE`. */

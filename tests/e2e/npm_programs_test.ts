@@ -1,6 +1,5 @@
-/** The npm package on the Node.js of `AIKV_TEST_OLDEST_NODE`, or else the one on PATH. */
+/** The programs of the npm package, on Node.js. */
 
-import assert from "node:assert/strict";
 import manifest from "../../package.json" with { type: "json" };
 import { until } from "../_support/contents.ts";
 import { findFreePort, RespClient, startServer } from "../_support/mod.ts";
@@ -10,14 +9,12 @@ import { checkEveryCommand } from "./_every_command.ts";
 import {
   checkPrograms,
   installPackage,
-  outputOf,
   runLibraryTests,
 } from "./_installed.ts";
 
-const oldest = Deno.env.get("AIKV_TEST_OLDEST_NODE");
-const node = oldest ? { path: oldest, reason: "" } : await findNode();
+const node = await findNode();
 
-/** Node.js 20 cannot share a port, so each node has it in turn. */
+/** The port stays open when one of its nodes ends. */
 async function checkSharedPort(bin: string): Promise<void> {
   const port = await findFreePort();
   const options = [
@@ -54,15 +51,10 @@ async function checkSharedPort(bin: string): Promise<void> {
 }
 
 Deno.test({
-  name: `the npm package on the oldest Node.js${node.reason}`,
+  name: `the npm package on Node.js${node.reason}`,
   ignore: node.path === undefined,
   async fn(t) {
     const project = await installPackage();
-    const run = (...words: string[]) => outputOf(words, { cwd: project });
-    if (oldest) {
-      const version = manifest.engines.node.replace(">=", "v");
-      assert.equal(await run(oldest, "--version"), `${version}.0\n`);
-    }
     const bin = await temporaryDirectory();
     for (const name of Object.keys(manifest.bin)) {
       await Deno.writeTextFile(
