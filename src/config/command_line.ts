@@ -34,7 +34,8 @@ Common options:
                           refuses remote clients until a password is set)
   --requirepass PASSWORD  require clients to authenticate
   --dir DIRECTORY         where data files go (default: current directory)
-  --appendonly yes        log every write to an append-only file
+  --save ""               keep the data in memory only (default: log every write
+                          to an append-only file, and save snapshots)
   --maxmemory SIZE        memory limit, such as 512mb or 2gb
   --storage-engine lsm    keep more data on disk than fits in memory
   --replicaof HOST PORT   replicate from another AiKv, Redis or Valkey server

@@ -55,6 +55,8 @@ interface Named<Name extends string> extends OptionTraits {
 export interface BoolOption<Name extends string = string> extends Named<Name> {
   readonly kind: "bool";
   readonly default: boolean;
+  /** `save ""` makes its default `no` at the start. */
+  readonly needsSavePoints?: boolean;
   /** Further values of another server, which AiKv reads as `yes` or `no` with a warning. */
   readonly substitution?: {
     readonly words: readonly string[];
@@ -197,7 +199,8 @@ export function bool<const Name extends string>(
   name: Name,
   default_: boolean,
   summary: string,
-  traits: OptionTraits & Pick<BoolOption, "substitution"> = {},
+  traits: OptionTraits & Pick<BoolOption, "needsSavePoints" | "substitution"> =
+    {},
 ): BoolOption<Name> {
   return {
     ...SINGLE,

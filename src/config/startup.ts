@@ -24,6 +24,14 @@ export type Startup =
     readonly stderr: string;
   };
 
+/** `save ""` asks for no persistence, unless the configuration names another kind. */
+function turnOffWithSavePoints(config: Config): void {
+  for (const option of config.table.options) {
+    if (option.kind !== "bool" || !option.needsSavePoints) continue;
+    if (!config.configured.has(option)) config.assign(option, ["no"]);
+  }
+}
+
 /**
  * Reads the command line and everything it names into `config`, as
  * `redis-server` does: the file first, then standard input, then the options,
@@ -56,6 +64,7 @@ export function startUp(
       stderr: toText(error.stderr),
     };
   }
+  if (config.values.save.length === 0) turnOffWithSavePoints(config);
   // `databases` may come later in the file than the policies.
   const problem = databasePoliciesProblem(config.values);
   if (problem !== null) {

@@ -39,6 +39,7 @@ export function adoptLibraryDirectory(
   const adopt = (name: string, value: string): boolean => {
     const { option } = config.table.find(name)!;
     if (!config.configured.has(option)) config.assign(option, [value]);
+    config.configured.add(option);
     return config.text(option) === value;
   };
   const needed = neededOption(files, anyConfig);

@@ -104,11 +104,9 @@ export const PERSISTENCE_OPTIONS = [
   ),
   option.bool(
     "appendonly",
-    false,
-    "Log every write to the append-only file (AOF). The LSM engine always keeps its own write-ahead log.",
-    {
-      isDeniedLoading: true,
-    },
+    true,
+    'Log every write to the append-only file (AOF). For a server that starts with `save ""`, the default is `no`. The LSM engine always keeps its own write-ahead log.',
+    { isDeniedLoading: true, needsSavePoints: true },
   ),
   option.string(
     "appendfilename",

@@ -312,6 +312,11 @@ export async function spawnServer(
   }
   args.push("--port", String(port), "--bind", "127.0.0.1");
   args.push("--dir", directory, "--save", "");
+  // A test that sets save points gets snapshots alone, as from Redis.
+  const hasSavePoints = options.options?.includes("--save");
+  if (hasSavePoints && !options.config?.includes("appendonly")) {
+    args.push("--appendonly", "no");
+  }
   args.push("--enable-debug-command", "yes");
   if (socketPath !== undefined) args.push("--unixsocket", socketPath);
   // With threads, Redis 8 may reply before it has written to its append-only file.

@@ -44,6 +44,7 @@ export const CONFIG_FILE = "/redis.conf";
 /** Options of all servers; the secret is for those that are nodes of a cluster. */
 const SETTINGS = `protected-mode no
 enable-debug-command yes
+appendonly no
 cluster-secret known-to-all-of-this-world
 `;
 const START_MS_MAX = 600_000;

@@ -277,7 +277,7 @@ export class TestServer {
     const tier = { "first-tier-size": "0", ...chosenTierOptions() };
     const test = new TestServer(
       core,
-      { ...tier, ...settings },
+      { appendonly: "no", ...tier, ...settings },
       files,
       subsystems,
     );

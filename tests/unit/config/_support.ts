@@ -69,10 +69,11 @@ export function newConfig(directory = Deno.cwd()): TestConfig {
   return { config, logged };
 }
 
-/** With Redis's value for the one option whose default differs on purpose. */
+/** With Redis's values for the options whose defaults differ on purpose. */
 export function configAsRedis(directory: string): Config {
   const { config } = newConfig(directory);
   config.assign("propagation-error-behavior", ["ignore"]);
+  config.assign("appendonly", ["no"]);
   return config;
 }
 
