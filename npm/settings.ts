@@ -3,7 +3,7 @@
 import type { Address, Config } from "./aikv.d.ts";
 
 export const HOST = "127.0.0.1";
-/** The defaults of a directory. With `everysec`, a reply does not wait for a write that a slow sync has postponed. */
+/** The defaults of a directory, with which a write also survives a loss of power. */
 export const DURABLE: Config = { appendonly: true, appendfsync: "always" };
 
 /** Options of several words, which no value of one word can be. */

@@ -7,7 +7,6 @@ import { isCodeUnavailable } from "../../src/base/lazy_code.ts";
 import { randomId } from "../../src/base/random_id.ts";
 import { serve } from "../../src/bin/serve.ts";
 import { preload } from "../../src/composition/preload.ts";
-import { neededOption } from "../../src/persistence/mod.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
 import type { Server } from "../../src/server/server.ts";
 import { failure, wordsOf } from "../../src/sharing/errors.ts";
@@ -21,7 +20,6 @@ import { Owner } from "../../src/sharing/owner.ts";
 import { firstSettings, type Settings } from "../../src/sharing/settings.ts";
 import { Acceptor } from "../../src/sharing/transport/acceptor.ts";
 import type { Config, OpenOptions } from "../aikv.d.ts";
-import { warn } from "../options.ts";
 import { argumentsOf, HOST, optionsText } from "../settings.ts";
 import { setQuietTimer } from "../timer.ts";
 import type { Guest } from "./guest.ts";
@@ -47,17 +45,6 @@ export interface Holding {
   onExit(): void;
   /** Nothing can write any more. */
   unlock(): Promise<void> | void;
-}
-
-/** Earlier releases opened such a directory, so it is not refused as by a server. */
-function warnOfUnreadFiles({ files, config }: Server): void {
-  const [name, value] = neededOption(files, config) ?? [];
-  if (name === undefined) return;
-  if (config.text(config.table.find(name)!.option) === value) return;
-  warn(
-    "AIKV_UNREAD_FILES",
-    `the directory has data that are read only with '${name} ${value}'. This database lacks them, and they will lack its writes.`,
-  );
 }
 
 /** An owner from its lock on. Members that arrive before `start` has ended wait. */
@@ -153,7 +140,6 @@ export class Ownership {
       },
     });
     if (this.#isSuccessor) await loadBequest(server);
-    else warnOfUnreadFiles(server);
     discardBequest(server);
     await inheritance.complete(server);
     // A program does not live longer for having inherited a port.

@@ -232,12 +232,13 @@ test(
   },
 );
 
-test("options that leave files unread cause a warning", LIMIT, async () => {
-  const { output } = await program(`import { open } from "aikv";
-    const path = ${JSON.stringify(temporary())};
-    await (await open(path)).close();
-    await open(path, { config: { appendonly: false } });`).ended;
-  assert.match(output, /AIKV_UNREAD_FILES.*'appendonly yes'/);
+test("options that would leave files unread are refused", LIMIT, async () => {
+  const directory = temporary();
+  await (await open(directory)).close();
+  await assert.rejects(
+    open(directory, { config: { appendonly: false } }),
+    /'appendonly yes'/,
+  );
 });
 
 for (const [engine, config] of Object.entries(ENGINES)) {

@@ -13,6 +13,7 @@ import { openEngine } from "./node/lsm_start.ts";
 import { dropOrphanedRecords } from "./node/orphaned_records.ts";
 import {
   baseRule,
+  busyLogRule,
   diskRules,
   engineRules,
   loadingRules,
@@ -55,6 +56,7 @@ export const PERSISTENCE: Subsystem = {
     server.admission.add(
       ...diskRules(server, storage),
       baseRule(server, storage),
+      busyLogRule(server, storage),
       ...loadingRules(server, storage),
       snapshotRule(server, storage),
       ...engineRules(server, storage),

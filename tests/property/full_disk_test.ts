@@ -71,7 +71,7 @@ class Life {
 
   private constructor(
     readonly test: TestServer,
-    readonly client: TestClient,
+    public client: TestClient,
   ) {}
 
   static async begin(
@@ -100,11 +100,6 @@ class Life {
       },
     });
     return life;
-  }
-
-  /** Whether the system has all that was acknowledged. */
-  get isWritten(): boolean {
-    return this.test.server.get(Storage).appendOnly.figures.bufferedBytes === 0;
   }
 
   async cron(): Promise<void> {
@@ -193,18 +188,25 @@ class Run {
       );
       let reply = await life.client.send(...commands);
       for (let i = 0; reply === "" && life.fatal === "" && i < 1000; i++) {
+        if (life.client.isClosed) break;
         reply = await life.client.receive();
       }
       if (life.fatal !== "") return;
-      if (reply.includes(DONE)) step++;
-      else {
+      if (life.client.isClosed) {
+        // The write that met the full disk has run, and gets no reply.
+        life.client = life.test.connect();
+        step++;
+      } else if (reply.includes(DONE)) {
+        step++;
+        if (!isSaved) this.kept = step;
+      } else {
         assert.match(reply, /-MISCONF/);
         this.refused++;
       }
       if (isSaved) {
         if (await life.client.send("SAVE") === "+OK\r\n") this.kept = step;
         else this.refused++;
-      } else if (life.isWritten) this.kept = step;
+      }
       if (random.chance(0.1)) await this.#readTwice(life, step);
       await life.cron();
     }

@@ -21,12 +21,14 @@ async function start(world: World): Promise<SimulatedServer> {
   return server;
 }
 
-/** Begins a checkpoint whose syncs wait for the returned function, and writes meanwhile. */
-async function beginSlowly(server: SimulatedServer): Promise<() => void> {
+/** Begins a checkpoint whose syncs wait for the returned function, and sends a write meanwhile. */
+async function beginSlowly(world: World, server: SimulatedServer) {
   const disk = Promise.withResolvers<void>();
+  const writer = await server.connect();
   server.files.syncGate = disk.promise;
   await server.call("LSM", "CHECKPOINT");
-  await server.call("APPEND", "log", "b");
+  writer.post("APPEND", "log", "b");
+  await world.run(10);
   return disk.resolve;
 }
 
@@ -43,7 +45,7 @@ Deno.test("a checkpoint begins without a sync on the executing thread", () =>
     server.files.hook = (operation) => {
       if (operation.startsWith("sync")) syncs++;
     };
-    const goOn = await beginSlowly(server);
+    const goOn = await beginSlowly(world, server);
     assert.equal(syncs, 0);
     goOn();
     await world.run(1500);
@@ -51,25 +53,40 @@ Deno.test("a checkpoint begins without a sync on the executing thread", () =>
     assert.equal(await afterPowerCut(server), "ab");
   }));
 
-Deno.test("writes wait for the next file no longer than for a sync", () =>
+Deno.test("writers wait for the next file, and readers do not", () =>
   simulate(async (world) => {
     const server = await start(world);
-    const goOn = await beginSlowly(server);
-    await world.run(2500);
-    assert.equal(await server.info("aof_buffer_length"), "0");
+    const goOn = await beginSlowly(world, server);
+    assert.equal(await server.call("GET", "log"), "a");
+    assert.match(await server.call("CLIENT", "LIST"), /wait=disk/);
     goOn();
     await world.run(1500);
     assert.equal(await afterPowerCut(server), "ab");
   }));
 
+Deno.test("an expiry waits for the next file for a bounded time", () =>
+  simulate(async (world) => {
+    const server = await start(world);
+    await server.call("SET", "brief", "v", "PX", 1600);
+    await world.run(1500);
+    await beginSlowly(world, server);
+    await world.run(500);
+    assert.notEqual(await server.info("aof_buffer_length"), "0");
+    await world.run(2000);
+    assert.equal(await server.info("aof_buffer_length"), "0");
+    server.kill();
+    await server.start();
+    assert.equal(await server.call("GET", "log"), "ab");
+  }));
+
 Deno.test("a change to `always` has the writes that wait for the next file synced", () =>
   simulate(async (world) => {
     const server = await start(world);
-    const goOn = await beginSlowly(server);
+    const goOn = await beginSlowly(world, server);
     await server.call("CONFIG", "SET", "appendfsync", "always");
-    const reply = server.call("APPEND", "log", "c");
     goOn();
-    await reply;
+    await world.run(10);
+    await server.call("APPEND", "log", "c");
     assert.equal(await afterPowerCut(server), "abc");
   }));
 
@@ -77,7 +94,7 @@ Deno.test("if the manifest cannot be replaced, the checkpoint fails and the log 
   simulate(async (world) => {
     for (const failing of ["rename", "syncDirectory"]) {
       const server = await start(world);
-      const goOn = await beginSlowly(server);
+      const goOn = await beginSlowly(world, server);
       server.files.hook = (operation, path) => {
         if (operation === failing) throw new FileError("EIO", path);
       };
@@ -97,14 +114,13 @@ Deno.test("a power cut at any operation of a checkpoint leaves a prefix of the w
     const found = new Set<unknown>();
     for (let cut = 1; cut <= OPERATIONS; cut++) {
       const server = await start(world);
-      await server.call("APPEND", "log", "-");
-      const goOn = await beginSlowly(server);
+      const goOn = await beginSlowly(world, server);
       server.cutPowerAfter(cut);
       goOn();
       await world.run(1500);
       found.add(await afterPowerCut(server));
       server.kill();
     }
-    assert.ok(found.isSubsetOf(new Set(["a", "a-", "a-b"])), [...found].join());
-    assert.ok(found.has("a-b") && found.size > 1);
+    assert.ok(found.isSubsetOf(new Set(["a", "ab"])), [...found].join());
+    assert.ok(found.has("ab") && found.size > 1);
   }));

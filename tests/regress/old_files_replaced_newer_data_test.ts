@@ -31,7 +31,8 @@ for (const engine of ["memory", "lsm"]) {
         await node.start();
         assert.equal(await node.call("GET", "key"), "new");
       }
-      assert.notEqual(node.files.stat(`${INCR}.orphaned`), null);
+      const kept = engine === "lsm" ? INCR : `${INCR}.orphaned`;
+      assert.notEqual(node.files.stat(kept), null);
     }));
 }
 
@@ -43,11 +44,13 @@ Deno.test("without a later snapshot, that log is loaded", () =>
     assert.equal(await node.call("GET", "key"), "old");
   }));
 
-Deno.test("a log that the operator has edited is loaded", () =>
+Deno.test("a log that the operator has edited is loaded once the snapshot is gone", () =>
   simulate(async (world) => {
     const node = await withLogTurnedOff(world);
     await shutDown(world, node);
     append(node, INCR, "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n");
+    await assert.rejects(node.start(), /move dump.rdb away/);
+    node.files.remove("dump.rdb");
     await node.start();
     assert.deepEqual(await node.call("MGET", "key", "n"), ["old", "1"]);
   }));
@@ -57,6 +60,7 @@ for (const command of ["CONFIG SET appendonly yes", "BGREWRITEAOF"]) {
     simulate(async (world) => {
       const node = await world.start("node", 'save ""\nappendonly yes\n');
       await node.call("SET", "key", "only copy");
+      await node.call("CONFIG", "SET", "appendonly", "no");
       await shutDown(world, node);
       append(node, CONFIG_FILE, "appendonly no\n");
       await node.start();

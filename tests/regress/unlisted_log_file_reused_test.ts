@@ -14,7 +14,7 @@ const FAULTS = {
 
 for (const [engine, spoil] of Object.entries(FAULTS)) {
   for (const isRewritten of [false, true]) {
-    Deno.test(`${engine}: a log file that the manifest lacks is set aside${isRewritten ? ", after a rewrite" : ""}`, () =>
+    Deno.test(`${engine}: a log file that the manifest lacks stops the start${isRewritten ? ", after a rewrite" : ""}`, () =>
       simulate(async (world) => {
         const node = await world.start(
           "node",
@@ -28,15 +28,14 @@ for (const [engine, spoil] of Object.entries(FAULTS)) {
         const find = (end) =>
           [...node.files.contents.keys()].find((path) => path.endsWith(end));
         const log = find(".incr.aof");
-        const bytes = node.files.readFile(log).slice();
         spoil(node.files, find(".manifest"));
+        await assert.rejects(node.start(), /move those files away/);
+        node.files.remove(log);
         await node.start();
         assert.equal(await node.call("RPUSH", "list", "new"), 1);
         node.kill();
         await node.start();
         assert.deepEqual(await node.call("LRANGE", "list", 0, -1), ["new"]);
-        assert.deepEqual(node.files.readFile(`${log}.orphaned`), bytes);
-        assert.match(node.log.join("\n"), /renamed to \*\.orphaned/);
       }));
   }
 }

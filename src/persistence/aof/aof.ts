@@ -427,8 +427,6 @@ export class Aof {
     this.#preparation = preparation;
     const begin = (): void => {
       if (this.#preparation !== preparation) return;
-      // The change of files would write all of it at once.
-      if (this.writer.hasBacklog) return this.#parts.afterWaitingEvents(begin);
       this.#preparation = undefined;
       if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
         this.#isScheduled = true;
@@ -483,7 +481,7 @@ export class Aof {
     const { core, files, log, effects, hasBase, settings } = this.#parts;
     const { directory, writer } = this;
     const isTemporary = this.#target === "temporary";
-    // Only under `everysec` do replies not wait for writes that are held back.
+    // Writers wait for a change in the background, and everybody for one that is made at once.
     const isInBackground = !hasBase && !isTemporary &&
       settings.appendfsync === "everysec" && !this.#rotation?.isAtWork;
     if (!isInBackground) writer.endFile();

@@ -60,6 +60,8 @@ export interface AofParts extends Pick<PositionSources, "annotator"> {
   position(): ReplicationPosition | undefined;
   /** Called when `problem` tells something else. */
   onProblem(): void;
+  /** Called when the writer begins or ceases to hold writers. */
+  onHoldChange(): void;
   /** A base is on the disk, and the log has everything since. */
   onBase(): void;
   /** The log lacks some effects. */
@@ -68,7 +70,6 @@ export interface AofParts extends Pick<PositionSources, "annotator"> {
   onUnlinked(): void;
   /** A rewrite has ended, well or not, or has failed before its base was begun. */
   onRewriteEnd(hasBegun: boolean): void;
-  afterWaitingEvents(callback: () => void): void;
   noteLatency(event: string, ms: number): void;
   /** The commands that the server has executed. */
   commandCount(): number;

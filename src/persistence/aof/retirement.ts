@@ -1,7 +1,7 @@
 /**
  * An append-only file that was turned off stays on disk and grows old. A note beside its
- * manifest says so, and whether a snapshot has newer data, so that a later start with
- * `appendonly yes` loads the newer of the two.
+ * manifest says so, and whether a snapshot has newer data, so that a later start loads
+ * the newer of the two.
  *
  * The note lists the files and their sizes. It is void once those are edited or restored.
  */
@@ -58,12 +58,6 @@ export class Retirement {
   /** The log is in use again. */
   clear(): void {
     if (this.#read() !== undefined) this.#directory.remove(this.#path);
-  }
-
-  /** Data that did not come from a snapshot cannot supersede the log. */
-  clearIfMissing(snapshotPath: string): void {
-    const { files } = this.#directory;
-    if (this.#attempt(() => files.stat(snapshotPath)) === null) this.clear();
   }
 
   #read(): string | undefined {

@@ -10,7 +10,7 @@ const DEMANDED_BYTES_MAX = 64 * 1024;
 const DEMANDED_COMMANDS_MAX = 16;
 /** The least time is forgotten by this factor with each sync. */
 const GROWTH = 1.25;
-/** Writes do not wait for a sync on demand if the last was this quick: a kill would lose them. */
+/** A sync that takes longer than this is a stall. */
 const BRIEF_MS_MAX = 10;
 
 /** See the top of the file. */
@@ -27,10 +27,6 @@ export class SyncTimes {
     this.#leastMs = tookMs < BRIEF_MS_MAX
       ? Math.min(tookMs, GROWTH * this.#leastMs || tookMs)
       : tookMs;
-  }
-
-  get isBrief(): boolean {
-    return this.#lastMs < BRIEF_MS_MAX;
   }
 
   /** Whether the executing thread makes the next sync of `always` itself. */

@@ -4,6 +4,9 @@
  * confirmed, and replies may go, when everything up to them is written; under
  * `always` when it is on the disk: then one sync serves all turns since the last
  * one (group commit).
+ *
+ * A reply that waits for the file holds up readers too, since they may have seen the
+ * write. So while the file cannot take writes, writers wait before they run instead.
  */
 
 import { defer } from "../../base/defer.ts";
@@ -16,7 +19,6 @@ import {
   type Sink,
 } from "../../effects/mod.ts";
 import { SIGNATURE_LINE, timestampLine } from "./annotation.ts";
-import { Backlog } from "./backlog.ts";
 import type { IncrFile } from "./incr_file.ts";
 import { PositionNotes } from "./position_notes.ts";
 import type { SpaceKeeper } from "./space_reserve.ts";
@@ -26,8 +28,12 @@ import type { DiskDemand, Medium } from "../watermark.ts";
 
 /** At most one line of the log so often about writes that fail. */
 const ERROR_LOG_MS = 30_000;
-/** Longest that a write waits for a sync that is under way. */
-const POSTPONE_MS_MAX = 2_000;
+/** Longest that effects wait for the next file. */
+const HOLD_MS_MAX = 2_000;
+/** A write that takes this long beside a sync was blocked by it. */
+const STALL_MS_MIN = 100;
+/** For so long after that, writers wait for syncs. */
+const STALL_MEMORY_MS = 60_000;
 /** Below a second, as the cron that looks at it comes every 100 ms. */
 const SYNC_INTERVAL_MS = 900;
 
@@ -35,8 +41,10 @@ const SYNC_INTERVAL_MS = 900;
 export class AofWriter implements Sink, Medium {
   readonly isLog = true;
   readonly audience = "log";
-  /** Writes that did not wait for a sync any longer. */
+  /** Writes that a sync has blocked. */
   delayedSyncs = 0;
+  /** Whether writers should wait: for the next file, or for a sync that would block the thread. */
+  holdsWriters = false;
   /** DEBUG AOF-FLUSH-SLEEP: what to wait before each write. */
   pauseBeforeWrite: (() => void) | undefined = undefined;
   /** The log so far may be another release's: the next effects follow a signature. */
@@ -44,10 +52,8 @@ export class AofWriter implements Sink, Medium {
   space: SpaceKeeper | undefined = undefined;
   readonly #parts: WriterParts;
   readonly #feed: Feed;
-  readonly #backlog = new Backlog();
   readonly #positions: PositionNotes;
   #file: IncrFile | undefined = undefined;
-  #isPieceScheduled = false;
   #isCommitScheduled = false;
   /** Under `always`: a sync is under way that replies wait for. */
   #isCommitting = false;
@@ -62,12 +68,14 @@ export class AofWriter implements Sink, Medium {
   #linkedOffset = 0;
   #linkedMs = -Infinity;
   readonly #syncTimes = new SyncTimes();
-  #isSyncBrief = false;
+  #stalledMs = -Infinity;
+  /** Effects are lost, and their replies have not been dropped yet. */
+  #hasMissed = false;
   /** Errors of the last write, and of the last sync. */
   #error: FileError | undefined = undefined;
   #syncError: FileError | undefined = undefined;
   #errorLoggedMs = -Infinity;
-  #postponedSinceMs = 0;
+  #heldSinceMs = 0;
   #lastSyncMs: number;
   /** While writes are held back for the next file: what ends that at once. */
   #endHold: (() => void) | undefined = undefined;
@@ -93,12 +101,7 @@ export class AofWriter implements Sink, Medium {
 
   /** Bytes not written yet. */
   get bufferedBytes(): number {
-    return this.#feed.length - this.#backlog.writtenBytes;
-  }
-
-  /** Whether a forced flush would be a long write. */
-  get hasBacklog(): boolean {
-    return this.#backlog.isLong && this.#error === undefined;
+    return this.#feed.length;
   }
 
   get pendingSyncs(): number {
@@ -125,6 +128,7 @@ export class AofWriter implements Sink, Medium {
     const problem = "Out of memory for effects of the append-only file";
     if (settings.appendfsync === "always") fatal(problem);
     log.warning(problem);
+    this.#hasMissed = true;
     this.#setErrors(
       new FileError("ENOMEM", "", "Cannot allocate memory"),
       this.#syncError,
@@ -152,9 +156,8 @@ export class AofWriter implements Sink, Medium {
     this.#isCommitScheduled = false;
     if (this.#file === undefined || this.space?.mayCommit() === false) return;
     if (this.#parts.settings.appendfsync !== "always") {
-      // If this fails, writes are refused from now on; those before are answered.
       this.flush(false);
-      if (!this.#isCommitting) this.#confirm();
+      if (!this.#isCommitting) this.#confirmWritten();
     } else if (!this.#isCommitting) {
       this.#endHold?.();
       this.#commitNow(this.#file);
@@ -171,8 +174,15 @@ export class AofWriter implements Sink, Medium {
       return;
     }
     this.flush(false);
-    this.#confirm();
+    this.#confirmWritten();
   };
+
+  /** After a failure, the unwritten writes have had their replies dropped, and reads go on. */
+  #confirmWritten(): void {
+    if (this.#hasMissed) this.#dropWaitingReplies();
+    const isBehind = this.#feed.length > 0 && this.#error === undefined;
+    this.#confirm(isBehind ? this.#writtenOffset : this.#offset);
+  }
 
   #confirm(offset = this.#offset): void {
     if (this.space?.isReclaiming) return;
@@ -239,79 +249,28 @@ export class AofWriter implements Sink, Medium {
 
   // -------------------------------------------------------------------- write
 
-  /**
-   * Writes what is buffered. Without `isForced` it waits, under `everysec`, for
-   * a sync under way: the disk would make the process wait. False if it failed.
-   */
+  /** Writes what is buffered. Without `isForced` it waits for the next file. False if it failed. */
   flush(isForced: boolean): boolean {
     if (isForced) this.#endHold?.();
     if (this.#file === undefined || this.#feed.length === 0) return true;
-    const { clock, log, settings } = this.#parts;
-    const isSyncing = settings.appendfsync === "everysec" &&
-      (this.#file.isSyncing && !this.#isSyncBrief ||
-        this.#endHold !== undefined);
-    if (!isForced && (isSyncing || this.#backlog.isLong)) {
-      const nowMs = clock.monotonicMs();
-      if (this.#postponedSinceMs === 0) this.#postponedSinceMs = nowMs;
-      if (nowMs - this.#postponedSinceMs < POSTPONE_MS_MAX) {
-        this.#endPiece();
-        return isSyncing || this.#writePiece(this.#file);
-      }
+    if (this.#endHold !== undefined) {
+      const heldMs = this.#parts.clock.monotonicMs() - this.#heldSinceMs;
+      if (heldMs < HOLD_MS_MAX) return true;
+      this.#endHold();
     }
-    if (isSyncing && !isForced) {
-      this.delayedSyncs++;
-      log.notice(
-        "The disk is slow: an fsync of the AOF is still running. Writes continue beside it, and may stall clients.",
-      );
-    }
-    this.#endHold?.();
     this.#notePosition();
-    return this.#writeAll(this.#file, isSyncing);
-  }
-
-  /** Lets a write of the backlog end here, if enough has gathered. */
-  #endPiece(): void {
-    if (!this.#backlog.isPieceDue(this.#feed.length)) return;
-    this.#notePosition();
-    this.#backlog.add({ end: this.#feed.length, offset: this.#offset });
-  }
-
-  /** Writes the start of the backlog, and has the rest follow; false if it failed. */
-  #writePiece(file: IncrFile): boolean {
-    const isWritten = this.#write(
-      false,
-      () =>
-        this.#backlog.advance((from, { end, offset }) => {
-          file.writePart(this.#feed, from, end);
-          this.#writtenOffset = offset;
-        }),
-    );
-    if (!isWritten || this.#isPieceScheduled) return isWritten;
-    this.#isPieceScheduled = true;
-    this.#parts.afterWaitingEvents(() => {
-      this.#isPieceScheduled = false;
-      this.scheduleCommit();
-    });
-    return true;
+    return this.#writeAll(this.#file);
   }
 
   /** Writes all that is buffered; false if it failed. */
-  #writeAll(file: IncrFile, isSyncing: boolean): boolean {
-    this.#postponedSinceMs = 0;
-    return this.#write(isSyncing, () => {
-      file.write(this.#feed, this.#backlog.writtenBytes);
-      this.#backlog.clear();
-      this.#writtenOffset = this.#offset;
-    });
-  }
-
-  /** Times a write, and notes whether it has failed. */
-  #write(isSyncing: boolean, write: () => void): boolean {
+  #writeAll(file: IncrFile): boolean {
     const { clock, log } = this.#parts;
+    const { isSyncing } = file;
     this.pauseBeforeWrite?.();
     const startMs = clock.monotonicMs();
     try {
-      write();
+      file.write(this.#feed);
+      this.#writtenOffset = this.#offset;
     } catch (error) {
       if (this.space?.handles(error as FileError)) return false;
       this.#failWrite(error as FileError);
@@ -344,7 +303,7 @@ export class AofWriter implements Sink, Medium {
     const { hasMoved, hasAnnotations } = this.#positions;
     if (!hasMoved && !hasAnnotations || this.#endHold !== undefined) return;
     this.#notePosition();
-    if (this.#feed.length > 0) this.#writeAll(file, false);
+    if (this.#feed.length > 0) this.#writeAll(file);
   }
 
   /** Writes the annotator's lines now, even beside a sync. */
@@ -352,7 +311,7 @@ export class AofWriter implements Sink, Medium {
     if (this.space?.isReclaiming || !this.flush(true)) return;
     if (this.#file === undefined || !this.#positions.hasAnnotations) return;
     this.#notePosition();
-    if (this.#feed.length > 0) this.#writeAll(this.#file, this.#file.isSyncing);
+    if (this.#feed.length > 0) this.#writeAll(this.#file);
   }
 
   /** Writes and syncs everything. Returns whether the disk has the present position. */
@@ -372,6 +331,32 @@ export class AofWriter implements Sink, Medium {
       : "aof-write-alone";
     noteLatency(event, ms);
     noteLatency("aof-write", ms);
+    if (isSyncing && ms >= STALL_MS_MIN) this.#noteStall();
+  }
+
+  #noteStall(): void {
+    if (!this.#hasStalled) {
+      this.#parts.log.notice(
+        "The disk is slow: an fsync has blocked a write to the AOF. Write commands wait for each fsync, so that reads are served meanwhile.",
+      );
+    }
+    this.delayedSyncs++;
+    this.#stalledMs = this.#parts.clock.monotonicMs();
+    this.#updateHold();
+  }
+
+  get #hasStalled(): boolean {
+    return this.#parts.clock.monotonicMs() - this.#stalledMs < STALL_MEMORY_MS;
+  }
+
+  #updateHold(): void {
+    const holdsWriters = this.#endHold !== undefined ||
+      this.#file?.isSyncing === true && !this.#isCommitting && this.#hasStalled;
+    if (holdsWriters === this.holdsWriters) return;
+    this.holdsWriters = holdsWriters;
+    // Writers get a whole interval between two slow syncs.
+    if (!holdsWriters) this.#lastSyncMs = this.#parts.clock.nowMs();
+    this.#parts.onHoldChange();
   }
 
   #failWrite(error: FileError): void {
@@ -390,11 +375,12 @@ export class AofWriter implements Sink, Medium {
     }
     const isFirst = this.#error === undefined;
     this.#setErrors(error, this.#syncError);
-    if (isAlways && isFirst && mayGoOn) this.#dropWaitingReplies();
+    if (isFirst && (!isAlways || mayGoOn)) this.#dropWaitingReplies();
   }
 
   /** The writes that the disk lacks get no reply. They stay buffered, and reads go on without them on the disk. */
   #dropWaitingReplies(): void {
+    this.#hasMissed = false;
     const waiting = this.#confirmer;
     if (waiting === undefined) return;
     this.#confirmer = this.#parts.confirmations.join(this.#hurry);
@@ -430,7 +416,7 @@ export class AofWriter implements Sink, Medium {
     const isDue = Math.abs(nowMs - this.#lastSyncMs) >= SYNC_INTERVAL_MS;
     if (
       settings.appendfsync === "everysec" && isDue && !file.isSynced &&
-      !file.isSyncing && !this.#mayNotSync() && !this.hasBacklog
+      !file.isSyncing && !this.#mayNotSync()
     ) {
       this.#lastSyncMs = nowMs;
       this.#syncInBackground(file);
@@ -464,17 +450,14 @@ export class AofWriter implements Sink, Medium {
     const { clock, commandCount } = this.#parts;
     const startMs = clock.monotonicMs();
     this.#lastSyncMs = clock.nowMs();
-    const noteTime = (): void => {
-      this.#isSyncBrief = false;
+    const noteTime = (): void =>
       this.#syncTimes.note(clock.monotonicMs() - startMs);
-    };
     if (
       this.#syncTimes.allowsDemandedAtOnce(file.unsyncedBytes, commandCount())
     ) {
       this.#syncAtOnce(file);
       return noteTime();
     }
-    this.#isSyncBrief = this.#syncTimes.isBrief;
     this.#syncInBackground(file).then(noteTime);
   }
 
@@ -489,10 +472,15 @@ export class AofWriter implements Sink, Medium {
 
   #syncInBackground(file: IncrFile): Promise<void> {
     const offset = this.#writtenOffset;
-    return file.syncInBackground().then(
-      () => this.#onSynced(offset),
-      (error: FileError) => this.#failSync(error),
-    );
+    const syncing = file.syncInBackground();
+    this.#updateHold();
+    return syncing.then(() => {
+      this.#onSynced(offset);
+      this.#updateHold();
+    }, (error: FileError) => {
+      this.#failSync(error);
+      this.#updateHold();
+    });
   }
 
   #onSynced(offset: number): void {
@@ -504,7 +492,6 @@ export class AofWriter implements Sink, Medium {
         "AOF fsync error looks solved, Redis can write again.",
       );
     }
-    // A write may have waited for this.
     if (this.#feed.length > 0) this.scheduleCommit();
   }
 
@@ -572,7 +559,7 @@ export class AofWriter implements Sink, Medium {
   // ---------------------------------------------------------------- the file
 
   /**
-   * The effects from here on are for the next file, and wait for it as for a sync.
+   * The effects from here on are for the next file, and wait for it.
    *
    * @param end calls `release` before it returns, when they cannot wait any longer
    */
@@ -581,12 +568,15 @@ export class AofWriter implements Sink, Medium {
     this.#feed.unselect();
     this.#positions.clear();
     this.#endHold = end;
+    this.#heldSinceMs = this.#parts.clock.monotonicMs();
+    this.#updateHold();
   }
 
   /** Lets the effects that `hold` kept back be written. */
   release(): void {
     this.#endHold = undefined;
     if (this.#feed.length > 0) this.scheduleCommit();
+    this.#updateHold();
   }
 
   /**
@@ -625,7 +615,6 @@ export class AofWriter implements Sink, Medium {
   /** Drops what is buffered and the file, of which nothing is needed. */
   discard(): void {
     this.#feed.drop(this.#feed.length);
-    this.#backlog.clear();
     this.#close();
   }
 

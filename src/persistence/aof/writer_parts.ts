@@ -26,7 +26,6 @@ export interface WriterParts extends PositionSources {
   readonly settings: WriterSettings;
   /** Whether data are being written in the background. */
   isBackgroundBusy(): boolean;
-  afterWaitingEvents(callback: () => void): void;
   /** How long something took. */
   noteLatency(event: string, ms: number): void;
   /** The commands that the server has executed. */
@@ -41,4 +40,6 @@ export interface WriterParts extends PositionSources {
   onUnlinked(): void;
   /** `error` has changed. */
   onProblem(): void;
+  /** `holdsWriters` has changed. */
+  onHoldChange(): void;
 }

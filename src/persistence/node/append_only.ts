@@ -19,6 +19,7 @@ import {
   loadAof,
   type LoadResult,
   Manifest,
+  neededOption,
   Provenance,
   type ReplicationPosition,
   type RewriteStart,
@@ -34,6 +35,7 @@ import type { LsmEngine } from "./lsm_engine.ts";
 import type { ServerPersistence } from "./persistence.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
 import type { CheckpointLog, StorageState } from "./storage_state.ts";
+import { refuseUnlistedFiles } from "./newest_copy.ts";
 import { LogControl } from "./log_control.ts";
 
 /** The log of an LSM store stands in its directory. */
@@ -53,8 +55,6 @@ export class AppendOnly implements CheckpointLog {
   readonly space: DiskSpace | undefined;
   /** Where replication stood behind what was loaded at the start, if the files tell. */
   loadedPosition: ReplicationPosition | undefined = undefined;
-  /** The start found a log that was older than the snapshot. */
-  wasOutdated = false;
   readonly #server: Server;
   readonly #storage: StorageState<LsmEngine>;
   readonly #loading: RdbLoading;
@@ -64,7 +64,7 @@ export class AppendOnly implements CheckpointLog {
   readonly #log: AofLog;
   /** The LSM store has the data from before the log. */
   readonly #hasStore: boolean;
-  /** An append-only file of the memory engine, which a new LSM store imports. */
+  /** An append-only file that is loaded but not written to: it is off, or an LSM store imports it. */
   #other: AofDirectory | undefined = undefined;
 
   constructor(
@@ -95,6 +95,10 @@ export class AppendOnly implements CheckpointLog {
       hasBase: !this.#hasStore,
       startBase: (options) => {
         if (this.#hasStore) return storage.engine!.startCheckpoint();
+        const { isLogged, needsBase } = storage.watermark;
+        if (!isLogged || needsBase) {
+          this.control.coverage.record(values.dbfilename);
+        }
         const base = writer.startBase(options);
         server.trace.follow("aof rewrite", base.done);
         return base;
@@ -110,6 +114,10 @@ export class AppendOnly implements CheckpointLog {
       position: () => storage.position(),
       annotator: () => this.annotator,
       onProblem: () => server.updateAdmission(),
+      onHoldChange: () => {
+        server.updateAdmission();
+        storage.heldWriters.resumeAll();
+      },
       onBase: () => this.control.noteBase(),
       onUnlinked: () => this.control.noteUnlinked(),
       onGap: () => this.control.noteGap(),
@@ -117,7 +125,6 @@ export class AppendOnly implements CheckpointLog {
         if (!hasBegun) storage.engine?.keys.disappoint();
         storage.engine?.resumeStalled();
       },
-      afterWaitingEvents: (callback) => server.afterWaitingEvents(callback),
       commandCount: () => server.stats.commandsProcessed,
       noteLatency: (event, ms) => {
         // No threshold is lower, and reading the clock would cost each write.
@@ -140,7 +147,6 @@ export class AppendOnly implements CheckpointLog {
     this.#aof.writer.space = this.space = server.isEmbedded && !this.#hasStore
       ? new DiskSpace(server, this.#aof, storage)
       : undefined;
-    snapshots.saving.onSave = () => this.control.retirement.beginSnapshot();
     writer.makeRoom = () => this.#aof.postponeRewrite();
     server.events.on("statisticsReset", () => this.#aof.resetStatistics());
     config.onChange("appendonly", () => this.control.followOption());
@@ -175,6 +181,11 @@ export class AppendOnly implements CheckpointLog {
 
   get isRewriting(): boolean {
     return this.#aof.isRewriting;
+  }
+
+  /** Whether writes should wait before they run, because the file cannot take them now. */
+  get holdsWriters(): boolean {
+    return this.#aof.writer.holdsWriters;
   }
 
   get #isLost(): boolean {
@@ -328,7 +339,6 @@ export class AppendOnly implements CheckpointLog {
     const { dbfilename } = this.#storage.options;
     if (this.#server.files.stat(dbfilename) === null) return false;
     if (new Retirement(directory, this.#log).status === "superseded") {
-      this.wasOutdated = true;
       directory.setAside(`is older than ${dbfilename}`);
     }
     return directory.manifest.isEmpty;
@@ -464,6 +474,7 @@ export class AppendOnly implements CheckpointLog {
   /** Whether there are files already. Throws `AofError`. */
   hasBegun(): boolean {
     this.#aof.directory.load();
+    refuseUnlistedFiles(this.#server, this.#aof.directory);
     return !this.#aof.directory.manifest.isEmpty;
   }
 
@@ -481,6 +492,31 @@ export class AppendOnly implements CheckpointLog {
     other.load();
     if (this.#prefersSnapshot(other) || other.manifest.isEmpty) other.unlock();
     return !other.manifest.isEmpty;
+  }
+
+  /**
+   * Starts without a log. One that has the newest data is loaded all the same, and stays
+   * ahead until the next snapshot. False if that fails, and the log says why. Throws `AofError`.
+   */
+  async loadWhileOff(isLogNewest: boolean): Promise<boolean> {
+    const { directory } = this.#aof;
+    const { dbfilename } = this.#storage.options;
+    if (isLogNewest && this.findOther()) {
+      this.#log.notice(
+        "appendonly is no, but the append-only file has the newest data; loading it",
+      );
+      if (!await this.loadOther()) return false;
+      directory.readManifest();
+      this.control.coverage.record(dbfilename);
+      this.control.retirement.record("stopped");
+    } else {
+      if (!await this.#loading.loadAtStart()) return false;
+      const { files } = this.#server;
+      directory.hasUnreadData = files.stat(dbfilename) === null &&
+        neededOption(files, this.#server.config) !== undefined;
+    }
+    this.loadedPosition = this.#loading.loadedPosition;
+    return true;
   }
 
   /** Loads what `findOther` has found; false if that cannot be, and the log says why. */
@@ -642,8 +678,6 @@ export class AppendOnly implements CheckpointLog {
     }
     if (!this.#aof.isOn) return true;
     log.storage.notice("Calling fsync() on the AOF file.");
-    if (!this.#aof.close()) return isForced;
-    this.control.noteClosed();
-    return true;
+    return this.#aof.close() || isForced;
   }
 }

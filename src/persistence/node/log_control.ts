@@ -11,8 +11,10 @@ import {
   type Medium,
   type Watermark,
 } from "../mod.ts";
+import { Coverage } from "../aof/coverage.ts";
 import { Retirement } from "../aof/retirement.ts";
 import type { PersistenceValues } from "../options.ts";
+import type { ReplacementNotes } from "../rdb/file.ts";
 
 /** The pause between two attempts to open the log. */
 const RETRY_MS = 1_000;
@@ -35,6 +37,9 @@ export interface LogControlParts {
 /** Makes every transition of the {@linkcode DiskState}. */
 export class LogControl {
   readonly retirement: Retirement;
+  readonly coverage: Coverage;
+  /** The log was in use when it became `incomplete`, so it has promised to keep every write. */
+  hasGap = false;
   readonly #parts: LogControlParts;
   #startedMs = -Infinity;
   #checkedHead = 0;
@@ -44,6 +49,7 @@ export class LogControl {
   constructor(parts: LogControlParts) {
     this.#parts = parts;
     this.retirement = new Retirement(parts.aof.directory, parts.log);
+    this.coverage = new Coverage(parts.aof.directory, parts.log);
   }
 
   get #hasStore(): boolean {
@@ -81,24 +87,33 @@ export class LogControl {
 
   #become(state: DiskState, isLogged: boolean = this.isWanted): void {
     const { aof, snapshots, watermark, onChange } = this.#parts;
+    this.hasGap &&= state === "incomplete";
     watermark.become(state, isLogged ? aof.writer : snapshots);
     onChange();
   }
 
-  /** Memory has what the files have, except perhaps those of a log that is off. */
-  noteLoaded(hasUnreadLog: boolean = false): void {
-    const { aof, options } = this.#parts;
-    aof.directory.hasUnreadData = hasUnreadLog;
+  /** Memory has the newest data that the files have. */
+  noteLoaded(): void {
+    const { aof } = this.#parts;
     if (aof.isOn) this.retirement.clear();
-    else this.retirement.clearIfMissing(options.dbfilename);
     this.#become("current", aof.isOn);
   }
 
-  /** The process ends. If the snapshot has everything too, the next one may go on without the log. */
-  noteClosed(): void {
-    const { snapshots, watermark } = this.#parts;
-    if (this.#hasStore || watermark.state !== "current") return;
-    if (snapshots.isCurrent) this.retirement.record("stopped");
+  /** A new RDB file begins. A log that is on stays ahead of it, and one that is off falls behind. */
+  beginSnapshot(): ReplacementNotes {
+    const path = this.#parts.options.dbfilename;
+    const coverage = this.isWanted ? this.coverage : undefined;
+    const supersede = this.retirement.beginSnapshot();
+    return {
+      announce: (temporaryPath) => coverage?.announce(path, temporaryPath),
+      announceLater: async (temporaryPath) => {
+        await coverage?.announceLater(path, temporaryPath);
+      },
+      confirm: () => {
+        coverage?.record(path);
+        supersede();
+      },
+    };
   }
 
   /** Applies `appendonly`, or returns why it cannot. While data are loading, that is put off. */
@@ -114,11 +129,14 @@ export class LogControl {
       if (aof.isOn && !retirement.status) retirement.record("superseded");
       return problem;
     }
-    const { isOn } = aof;
     aof.stop();
-    if (isOn && !retirement.status) retirement.record("stopped");
+    if (watermark.state !== "lost") this.#retire();
     this.#become("current");
     return null;
+  }
+
+  #retire(): void {
+    if (!this.retirement.status) this.retirement.record("stopped");
   }
 
   /** A deleted working directory stays unusable even if it is created again, and `dir` is protected. */
@@ -165,6 +183,7 @@ export class LogControl {
     if (watermark.state !== "replacing") return;
     // The LSM engine ends a replacement with a checkpoint.
     if (this.#hasStore ? aof.figures.isLastRewriteOk : !this.isWanted) {
+      if (!this.isWanted && watermark.isLogged) this.#retire();
       this.#become("current");
     } else if (this.#start("stale") !== null) {
       log.warning(
@@ -185,7 +204,9 @@ export class LogControl {
   /** The log lacks some effects. */
   noteGap(): void {
     const { state, isLogged } = this.#parts.watermark;
-    if (state === "current" && isLogged) this.#become("incomplete");
+    if (state !== "current" || !isLogged) return;
+    this.hasGap = true;
+    this.#become("incomplete");
   }
 
   /** New files could overwrite those that somebody has put there, so the operator decides. */

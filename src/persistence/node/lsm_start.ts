@@ -7,10 +7,11 @@ import { absolutePath } from "../../config/mod.ts";
 import { openTablesMax } from "../../server/clients/open_files.ts";
 import { ensureMemoryLimit } from "../../server/configuration.ts";
 import type { Server } from "../../server/server.ts";
-import { RemoteTables } from "../mod.ts";
+import { AofError, RemoteTables } from "../mod.ts";
 import { PERSISTENCE_OPTIONS } from "../options.ts";
 import type { AppendOnly } from "./append_only.ts";
 import { LsmEngine } from "./lsm_engine.ts";
+import { isLogNewest, refuseCopiesBesideStore } from "./newest_copy.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
 import type { StorageState } from "./storage_state.ts";
 
@@ -75,8 +76,11 @@ export async function importAtStart(
     server.updateAdmission();
   };
   try {
-    if (keys.logStart !== undefined || appendOnly.hasBegun()) return true;
-    const hasAof = values.appendonly && appendOnly.findOther();
+    if (appendOnly.hasBegun() || keys.logStart !== undefined) {
+      refuseCopiesBesideStore(server, appendOnly.control.coverage);
+      return true;
+    }
+    const hasAof = isLogNewest(server, true) && appendOnly.findOther();
     if (!hasAof && files.stat(values.dbfilename) === null) return true;
     const name = hasAof ? values.appenddirname : values.dbfilename;
     log.notice(`The LSM store is new; importing the data from ${name}`);
@@ -94,6 +98,7 @@ export async function importAtStart(
     );
     return true;
   } catch (error) {
+    if (error instanceof AofError) return false;
     log.warning(
       `Cannot import the data into the LSM store: ${fileErrorText(error)}`,
     );

@@ -37,8 +37,6 @@ export class RdbSaving implements Saver, Medium {
   readonly isLog = false;
   /** A background save is to begin as soon as no other snapshot is in progress. */
   isScheduled = false;
-  /** Called when a save begins; its result is called if the save succeeds. */
-  onSave: () => () => void = () => () => {};
   readonly #server: Server;
   readonly #options: PersistenceValues;
   readonly #watermark: Watermark;
@@ -100,6 +98,12 @@ export class RdbSaving implements Saver, Medium {
     const isFromFile = this.#watermark.state === "unloaded" &&
       !this.#options.appendonly;
     this.#fileChanges = isFromFile ? this.#savedChanges : -1;
+  }
+
+  /** The data came from a log that is off, so the file is behind. */
+  noteOutdated(): void {
+    this.#fileChanges = -1;
+    this.isScheduled = this.hasSavePoints;
   }
 
   /** Positions count changes, because effects are recorded only for sinks. */
@@ -169,11 +173,7 @@ export class RdbSaving implements Saver, Medium {
   #begin(): () => void {
     assert(this.#watermark.state !== "unloaded", "a save before loading");
     const { head } = this;
-    const onSaved = this.onSave();
-    return () => {
-      onSaved();
-      this.#noteSaved(head);
-    };
+    return () => this.#noteSaved(head);
   }
 
   #noteSaved(changes: number): void {

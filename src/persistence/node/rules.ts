@@ -118,6 +118,24 @@ export function baseRule(
   };
 }
 
+/** Writes wait while the log cannot take them, so that no reader has to wait for one. */
+export function busyLogRule(
+  { admission }: Server,
+  storage: Storage,
+): AdmissionRule {
+  return {
+    name: "busy log",
+    phase: "throttle",
+    isInForce: () => storage.appendOnly.holdsWriters,
+    concerns: mayHave(WRITE),
+    closesLane: "clients",
+    client: (client, entry) =>
+      (admission.flagsOf(client, entry) & (WRITE | MAY_REPLICATE)) !== 0
+        ? storage.heldWriters
+        : undefined,
+  };
+}
+
 /** Rules while data is loaded: in place of the old data, or beside it. */
 export function loadingRules(
   { admission, state }: Server,

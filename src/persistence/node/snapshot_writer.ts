@@ -283,6 +283,7 @@ export class SnapshotWriter {
     const values = this.#storage.options;
     return {
       ...this.#frameOptions(false, "aikv", onFixed),
+      notes: this.#storage.appendOnly.control.beginSnapshot(),
       path: values.dbfilename,
       temporaryPath,
       syncsIncrementally: values.rdbSaveIncrementalFsync,

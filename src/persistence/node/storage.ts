@@ -1,15 +1,19 @@
 /** Everything that a server keeps on disk, and the loading of it at the start. */
 
-import { WaitQueue } from "../../framework/wait.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { Server } from "../../server/server.ts";
-import { removeAbandoned, type ReplicationPosition } from "../mod.ts";
+import { AofError, removeAbandoned, type ReplicationPosition } from "../mod.ts";
 import { AppendOnly } from "./append_only.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import { importAtStart } from "./lsm_start.ts";
+import {
+  copiesBesideStore,
+  isLogNewest,
+  refuseUnreadStore,
+} from "./newest_copy.ts";
 import { ServerPersistence } from "./persistence.ts";
 import { Rollback } from "./rollback.ts";
 import { StorageState } from "./storage_state.ts";
-import { surveyData } from "./unread_data.ts";
 
 /** A generous estimate, which includes the space that compaction needs. */
 const STORE_BYTES_PER_SNAPSHOT_BYTE = 4;
@@ -23,8 +27,6 @@ export class Storage extends StorageState<LsmEngine> {
   loadedPosition: ReplicationPosition | undefined = undefined;
   /** Called before a server without a log loads its RDB file. */
   beforeSnapshotLoad: () => void = () => {};
-  /** The clients whose writes wait for a base. */
-  readonly heldWriters: WaitQueue = new WaitQueue("disk");
   #onReviewed: (() => void)[] = [];
   readonly #server: Server;
 
@@ -45,9 +47,11 @@ export class Storage extends StorageState<LsmEngine> {
   /** Whether a write now would be less durable than the options promise. */
   get defersWrites(): boolean {
     const { state } = this.watermark;
-    // As in Redis, the other policies promise nothing until the log is on.
-    return !this.#server.state.followsMaster && (state === "stale" ||
-      state === "incomplete" && this.options.appendfsync === "always");
+    if (this.#server.state.followsMaster) return false;
+    // The other policies promise nothing until a log that is being turned on is complete.
+    const isPromised = this.options.appendfsync === "always" ||
+      this.appendOnly.control.hasGap;
+    return state === "stale" || state === "incomplete" && isPromised;
   }
 
   /** Whether the LSM store should keep its data, unasked, while it loads a snapshot of this size. */
@@ -82,26 +86,49 @@ export class Storage extends StorageState<LsmEngine> {
     return this.watermark.state === "current";
   }
 
-  /** Loads the data that there is. False if that fails, and the log says why. */
+  /** Loads the newest data that there is. False if that fails, and the log says why. */
   async load(): Promise<boolean> {
     const server = this.#server;
-    const { appendOnly, engine, snapshots } = this;
     removeAbandoned(server.files);
     this.repair.load();
     this.rollback.load();
-    const reportUnread = surveyData(server, this.options);
-    if (
-      engine !== undefined &&
+    try {
+      if (!await this.#loadNewest()) return false;
+    } catch (error) {
+      if (error instanceof FileError) {
+        server.log.storage.warning(
+          `Cannot read ${error.path} in ${server.config.values.dir}: ${error.message}`,
+        );
+      } else if (!(error instanceof AofError)) throw error;
+      return false;
+    }
+    this.loadedPosition = this.appendOnly.loadedPosition;
+    this.appendOnly.control.followOption();
+    return true;
+  }
+
+  async #loadNewest(): Promise<boolean> {
+    const server = this.#server;
+    const { appendOnly, engine, options, snapshots } = this;
+    const { control } = appendOnly;
+    if (engine === undefined) {
+      refuseUnreadStore(server);
+      const isFromLog = isLogNewest(server, control.isWanted);
+      if (!control.isWanted) return await this.#loadWithoutLog(isFromLog);
+    } else if (
       !await importAtStart(server, engine, appendOnly, snapshots.loading)
     ) return false;
-    const hasLog = appendOnly.control.isWanted;
-    if (!hasLog) this.beforeSnapshotLoad();
-    const loader = hasLog ? appendOnly : snapshots.loading;
-    if (!await loader.loadAtStart()) return false;
-    this.loadedPosition = loader.loadedPosition;
-    const hasUnreadLog = reportUnread(appendOnly.wasOutdated);
-    if (!hasLog) appendOnly.control.noteLoaded(hasUnreadLog);
-    appendOnly.control.followOption();
+    if (!await appendOnly.loadAtStart()) return false;
+    const copies = engine ? copiesBesideStore(server) : [options.dbfilename];
+    for (const path of copies) control.coverage.record(path);
+    return true;
+  }
+
+  async #loadWithoutLog(isFromLog: boolean): Promise<boolean> {
+    if (!isFromLog) this.beforeSnapshotLoad();
+    if (!await this.appendOnly.loadWhileOff(isFromLog)) return false;
+    if (isFromLog) this.snapshots.saving.noteOutdated();
+    this.appendOnly.control.noteLoaded();
     return true;
   }
 }

@@ -1,6 +1,7 @@
 /** The state that the classes of this folder share, and their view of the classes above them. */
 
 import { moduleDataText } from "../../base/rdb_names.ts";
+import { WaitQueue } from "../../framework/wait.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -46,6 +47,8 @@ export abstract class StorageState<Engine = unknown> {
   abstract readonly appendOnly: CheckpointLog;
   abstract readonly snapshots: { readonly writer: { saveParts(): SaveParts } };
   readonly watermark: Watermark = new Watermark();
+  /** The clients whose writes wait for a base, or for the disk. */
+  readonly heldWriters: WaitQueue = new WaitQueue("disk");
   /** The LSM engine, once it is open. */
   engine: Engine | undefined = undefined;
   readonly options: PersistenceValues;

@@ -18,6 +18,16 @@ import {
 } from "./frame.ts";
 import type { SnapshotFile } from "./save.ts";
 
+/** Tells the log that the RDB file is being replaced. */
+export interface ReplacementNotes {
+  /** The new file is complete, under its temporary name. */
+  announce(temporaryPath: string): void;
+  /** `announce` while the process goes on. */
+  announceLater(temporaryPath: string): Promise<void>;
+  /** It has its place on the disk. */
+  confirm(): void;
+}
+
 /** Dependencies of an RDB file under way. */
 export interface RdbFileOptions extends FrameOptions {
   /** Where it is to be in the end, in the current directory. */
@@ -26,6 +36,7 @@ export interface RdbFileOptions extends FrameOptions {
   readonly temporaryPath: string;
   /** `rdb-save-incremental-fsync` */
   readonly syncsIncrementally: boolean;
+  readonly notes?: ReplacementNotes;
 }
 
 /** Name of a file on its way in the current directory: of a process, and its number there. */
@@ -67,6 +78,8 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   readonly #file: Replacement;
   readonly #frame: RdbFrame;
   readonly #copy = new CopyBuffer();
+  readonly #options: RdbFileOptions;
+  #isDiscarded = false;
   /** The part of the end that is not written yet. */
   #rest: Iterable<Uint8Array<ArrayBuffer>> = [];
 
@@ -74,7 +87,7 @@ export class RdbFile implements SnapshotFile, RecordOutput {
   constructor(core: Core, files: Files, options: RdbFileOptions) {
     this.#core = core;
     this.#files = files;
-
+    this.#options = options;
     this.#frame = new RdbFrame(core, options);
     this.form = options.form;
     const { path, temporaryPath, syncsIncrementally } = options;
@@ -137,19 +150,27 @@ export class RdbFile implements SnapshotFile, RecordOutput {
 
   /** Returns when the file is on the disk and where it is to be. */
   finish(): void {
+    const { notes, temporaryPath } = this.#options;
     this.#file.sync(this.#rest);
+    notes?.announce(temporaryPath);
     this.#file.rename();
     this.#files.syncDirectory(".");
+    notes?.confirm();
   }
 
   /** `finish` while the process goes on; nothing more happens once it was discarded. */
   async finishLater(): Promise<void> {
+    const { notes, temporaryPath } = this.#options;
     if (!await this.#file.syncInBackground(this.#rest)) return;
+    await notes?.announceLater(temporaryPath);
+    if (this.#isDiscarded) return;
     await this.#file.renameInBackground();
     await this.#files.syncDirectoryInBackground(".");
+    if (!this.#isDiscarded) notes?.confirm();
   }
 
   discard(): void {
+    this.#isDiscarded = true;
     this.#frame.release();
     this.#file.discard();
   }

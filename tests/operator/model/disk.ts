@@ -12,7 +12,7 @@ export interface Durability {
   readonly save: readonly unknown[];
 }
 
-/** `everysec` loses at most two seconds. The rest is for a sync that is under way. */
+/** A power cut under `everysec` loses at most two seconds. The rest is for a sync that is under way. */
 const EVERYSEC_LOSS_MS = 2_200;
 
 const hasLog = ({ storageEngine, appendonly }: Durability) =>
@@ -83,7 +83,7 @@ export class DiskModel {
     ) {
       return this.#syncedMs;
     }
-    return appendfsync === "everysec"
+    return ending === "power" && appendfsync === "everysec"
       ? Math.max(this.#syncedMs, nowMs - EVERYSEC_LOSS_MS)
       : Infinity;
   }

@@ -103,7 +103,7 @@ Deno.test("a disk without room for the AOF stops that start, and the next one su
     assert.equal(await server.digest(), digest);
   }));
 
-Deno.test("AOF files without a manifest are kept and reported, and not appended to", () =>
+Deno.test("AOF files without a manifest stop the start, and are kept", () =>
   simulate(async (world) => {
     const server = await world.start("server", DURABLE);
     await server.call("SET", "old", 1);
@@ -111,10 +111,9 @@ Deno.test("AOF files without a manifest are kept and reported, and not appended 
     const incr = "appendonlydir/appendonly.aof.1.incr.aof";
     const before = server.files.readFile(incr);
     server.files.remove("appendonlydir/appendonly.aof.manifest");
-    await server.start();
-    assert.match(server.log.join("\n"), /manifest is missing.*1\.incr\.aof/);
-    assert.deepEqual(server.files.readFile(`${incr}.orphaned`), before);
-    server.kill();
+    await assert.rejects(server.start(), /1\.incr\.aof.*restore the manifest/);
+    assert.deepEqual(server.files.readFile(incr), before);
+    server.files.remove(incr);
     await server.start();
     assert.equal(await server.call("DBSIZE"), 0);
   }));

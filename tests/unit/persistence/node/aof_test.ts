@@ -134,81 +134,13 @@ Deno.test("one sync serves all who wrote meanwhile", async () => {
   assert.equal(syncs, 2);
 });
 
-/** A server that has acknowledged 12 MB of writes during a sync, and the end of that sync. */
-async function withBacklog(): Promise<Started & { endSync(): void }> {
-  const all = await started();
-  const { client, server, files } = all;
-  await client.send("SET first 1");
-  const gate = Promise.withResolvers<void>();
-  files.syncGate = gate.promise;
-  await server.elapse(1000);
-  server.server.get(Storage).appendOnly.cron();
-  for (let i = 0; i < 200; i++) {
-    assert.equal(
-      await client.send(`SET ${i} ${"v".repeat(60_000)}`),
-      "+OK\r\n",
-    );
-  }
-  assert.equal(commands(files).length, 2);
-  return { ...all, endSync: gate.resolve };
-}
-
-async function untilWritten(client: TestClient): Promise<void> {
-  for (let i = 0; await info(client, "aof_buffer_length") !== "0"; i++) {
-    assert.ok(i < 1000, "the buffer is not written");
-  }
-}
-
-for (const command of ["PING", "BGREWRITEAOF"]) {
-  Deno.test(`writes that waited for a sync go to the file in pieces that load, with ${command}`, async () => {
-    const { client, files, endSync } = await withBacklog();
-    const digest = await client.send("DEBUG DIGEST");
-    const seen: Uint8Array[] = [];
-    files.hook = (operation, path) => {
-      if (operation !== "write" || path !== INCR) return;
-      seen.push(files.contents.get(INCR)!.slice());
-    };
-    await client.send(command);
-    endSync();
-    await untilWritten(client);
-    await rewritten(client);
-    assert.ok(seen.length >= 10, `${seen.length} writes`);
-    const counts = seen.map((bytes) => parseAofCommands(bytes).length);
-    assert.ok(counts.every((count, i) => count - (counts[i - 1] ?? 0) < 40));
-    files.hook = () => {};
-    const other = await started({ "aof-load-truncated": "no" }, files);
-    assert.equal(await other.client.send("DEBUG DIGEST"), digest);
-  });
-}
-
-Deno.test("a disk that fills up between two pieces loses and repeats nothing", async () => {
-  const { client, server, files, endSync } = await withBacklog();
-  let writes = 0;
-  files.hook = (operation, path) => {
-    if (operation === "write" && ++writes > 3) {
-      throw new FileError("ENOSPC", path, "No space left on device");
-    }
-  };
-  endSync();
-  // The fourth write is the checksum of a piece, which can wait for the next one.
-  for (let i = 0; writes <= 4; i++) {
-    assert.ok(i < 1000, "the buffer is not written");
-    await client.send("PING");
-  }
-  assert.match(await client.send("SET more 1"), /^-MISCONF/);
-  files.hook = () => {};
-  server.server.get(Storage).appendOnly.cron();
-  await untilWritten(client);
-  assert.equal(commands(files).length, 202);
-  const other = await started({ "aof-load-truncated": "no" }, files);
-  assert.equal(await other.client.send("DBSIZE"), ":201\r\n");
-});
-
 Deno.test("without room on the disk nothing may change, until there is room", async () => {
   const { client, server, files } = await started();
   await client.send("SET k v");
   files.roomBytes = 10;
-  assert.equal(await client.send("SET lost v"), "+OK\r\n");
+  const unlucky = server.connect();
+  assert.equal(await unlucky.send("SET lost v"), "");
+  assert.ok(unlucky.isClosed);
   const misconf =
     "-MISCONF Errors writing to the AOF file: No space left on device\r\n";
   assert.equal(

@@ -105,7 +105,7 @@ Deno.test("with the LSM engine, a save fails if the log cannot be written", () =
       'save ""\nstorage-engine lsm\nappendfsync no\n',
     );
     node.files.roomBytes = 0;
-    await node.call("SET", "key", "v");
+    await assert.rejects(node.call("SET", "key", "v"));
     await node.call("BGSAVE");
     await world.run(5000);
     assert.match(
