@@ -6,6 +6,7 @@
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import {
   fileSource,
+  isEmptyRdb,
   noData,
   type RdbSource,
   temporaryName,
@@ -26,8 +27,12 @@ export interface IntakeOptions {
   readonly isSameHistory: boolean;
   /** The old data stay until the new ones take their place in one step. */
   readonly isInPlace: boolean;
-  /** Resolves when the old data and their files may be touched. */
-  protect(): Promise<void>;
+  /**
+   * Resolves when the old data and their files may be touched.
+   *
+   * @param isEmpty the snapshot is known to have no data
+   */
+  protect(isEmpty: boolean): Promise<void>;
   /** Called just before the old data go. */
   onReplace(): void;
 }
@@ -107,8 +112,14 @@ export class SnapshotIntake {
   }
 
   /** A rollback copy is finished even if the link ends meanwhile, so that the next attempt has it. */
-  async #protect(signal: AbortSignal, options: IntakeOptions): Promise<void> {
-    if (!signal.aborted) await options.protect();
+  async #protect(
+    signal: AbortSignal,
+    options: IntakeOptions,
+    received?: string,
+  ): Promise<void> {
+    const { files } = this.#server;
+    const isEmpty = received !== undefined && isEmptyRdb(files, received);
+    if (!signal.aborted) await options.protect(isEmpty);
     if (signal.aborted) throw new LinkLost("attempt cancelled");
   }
 
@@ -159,9 +170,9 @@ export class SnapshotIntake {
         "Cannot write the master's snapshot to disk",
       );
     });
-    await this.#protect(signal, options).catch((error) => {
+    await this.#protect(signal, options, received).catch((error) => {
       this.#remove(received);
-      throw error;
+      throw lostBy(error, `Failed trying to open the received DB ${received}`);
     });
     const isTemporary = !startsFromSnapshot;
     const path = isTemporary ? received : values.dbfilename;
@@ -203,6 +214,8 @@ export class SnapshotIntake {
   /** Makes a received file the one that the next start loads. */
   #install(received: string, path: string): void {
     const { files } = this.#server;
+    const notes = this.#storage.appendOnly.control.beginSnapshot();
+    notes.announce(received);
     try {
       files.rename(received, path);
     } catch (error) {
@@ -220,6 +233,7 @@ export class SnapshotIntake {
         `Failed trying to sync DB directory of ${path} in MASTER <-> REPLICA synchronization`,
       );
     }
+    notes.confirm();
   }
 
   /** Resolves to the name of a file that is on the disk as a whole. */
