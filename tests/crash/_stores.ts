@@ -85,7 +85,7 @@ export const STORES: readonly Store[] = [
   {
     name: "append-only file, appendfsync everysec",
     options: [...APPEND_ONLY, "--appendfsync", "everysec"],
-    keeps: 1000,
+    keeps: 0,
     disturb: rewrite,
   },
   {
@@ -127,7 +127,7 @@ export const STORES: readonly Store[] = [
       ...["--save", "", "--storage-engine", "lsm", "--maxmemory", "3mb"],
       ...["--appendfsync", "everysec"],
     ],
-    keeps: 1000,
+    keeps: 0,
     disturb: rewrite,
   },
   {

@@ -203,7 +203,7 @@ Deno.test("whatever fails on the disk, what was acknowledged is there once the d
   const settings = { ...APPEND_ONLY, appendfsync: "everysec" };
   const files = new MemoryFiles();
   const server = await open(settings, files);
-  const client = server.connect();
+  let client = server.connect();
   let fault: readonly [string, string] | undefined;
   let failures = 0;
   files.hook = (operation) => {
@@ -225,7 +225,12 @@ Deno.test("whatever fails on the disk, what was acknowledged is there once the d
       words.join(" ")
     );
     const reply = await client.send(...commands);
-    if (reply.includes(DONE)) step++;
+    if (client.isClosed) {
+      // The write that met the fault has run, and gets no reply.
+      assert.ok(!reply.includes(DONE));
+      client = server.connect();
+      step++;
+    } else if (reply.includes(DONE)) step++;
     else {
       assert.match(reply, /-MISCONF/);
       refused++;
