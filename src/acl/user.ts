@@ -191,6 +191,15 @@ export class User {
     return this.passwords.some((known) => equalsDigest(known, hash));
   }
 
+  /**
+   * Whether this definition of the default user would override `requirepass`. Nobody can
+   * authenticate as a disabled user, so its passwords do not matter.
+   */
+  contradicts(requirepass: string | null): boolean {
+    return requirepass !== null && this.isEnabled &&
+      (this.isPasswordFree || !this.accepts(requirepass));
+  }
+
   // -------------------------------------------------------------- selectors
 
   /** Adds the selector that the rules between parentheses make. */

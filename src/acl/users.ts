@@ -111,12 +111,28 @@ export class Users {
     this.onChange();
   }
 
-  /**
-   * Puts others in the place of all users; the default one becomes what the
-   * new one is, or what it is at first.
-   */
-  replace(users: ReadonlyMap<string, User>): void {
-    const newDefault = users.get(DEFAULT_USER) ?? makeDefaultUser(this.context);
+  /** Whether `requirepass` says all that there is to say of the default user. */
+  isDefaultImpliedBy(requirepass: string | null): boolean {
+    return requirepass !== null &&
+      describeUser(this.default) ===
+        describeUser(this.#initialDefault(requirepass));
+  }
+
+  /** The default user with its initial permissions, and with `requirepass` or else its present passwords. */
+  #initialDefault(requirepass: string | null): User {
+    const user = makeDefaultUser(this.context);
+    if (requirepass !== null) user.apply(`>${requirepass}`);
+    else for (const hash of this.default.passwords) user.apply(`#${hash}`);
+    return user;
+  }
+
+  /** Replaces all users. Leaving out the default user never removes its password. */
+  replace(
+    users: ReadonlyMap<string, User>,
+    requirepass: string | null = null,
+  ): void {
+    const newDefault = users.get(DEFAULT_USER) ??
+      this.#initialDefault(requirepass);
     this.beforeChange(this.default, newDefault);
     this.default.become(newDefault);
     this.#byName = new Map(users).set(DEFAULT_USER, this.default);

@@ -18,7 +18,7 @@ import {
   OptionTable,
   type OptionValues,
 } from "./options.ts";
-import { rewriteFile } from "./rewrite.ts";
+import { type PasswordLine, rewriteFile } from "./rewrite.ts";
 import { formatKeyspaceEvents } from "./keyspace_events.ts";
 
 /** Circumstances of a `CONFIG SET`: the client, and the moment. */
@@ -63,6 +63,8 @@ export class Config<Own extends Option = never> {
    * in the file are left alone.
    */
   userLines: (() => string[]) | null = null;
+  /** For `CONFIG REWRITE`, from whoever knows the default user. */
+  passwordLine: () => PasswordLine = () => "write";
   /** Lines of modules that need not be loaded, for `CONFIG REWRITE`. */
   readonly moduleLines: string[] = [];
   /** The options that the arguments of `loadmodule` lines have set. */

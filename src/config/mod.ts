@@ -51,3 +51,4 @@ export type { Startup } from "./startup.ts";
 export { parsePeers, type PeerAddress } from "./peers.ts";
 export { SEARCH_OPTION_NAMES, searchOptionValue } from "./bundled_modules.ts";
 export { REWRITE_SIGNATURE } from "./rewrite.ts";
+export type { PasswordLine } from "./rewrite.ts";

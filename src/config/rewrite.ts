@@ -8,6 +8,9 @@ import { quoteArgument, splitArguments } from "./split_arguments.ts";
 import { replaceFile } from "../base/replace_file.ts";
 import { decodeTextFile } from "../base/text_file.ts";
 
+/** What `CONFIG REWRITE` does with the line of `requirepass`. */
+export type PasswordLine = "write" | "remove" | "keep";
+
 /** The configuration, as `CONFIG REWRITE` reads it. */
 interface RewrittenConfig {
   readonly table: OptionTable;
@@ -15,6 +18,7 @@ interface RewrittenConfig {
   readonly values: ConfigValues;
   /** The `user` lines; null leaves those in the file as they are. */
   readonly userLines: (() => string[]) | null;
+  readonly passwordLine: () => PasswordLine;
   readonly moduleLines: readonly string[];
   /** The options that the arguments of `loadmodule` lines have set. */
   readonly moduleOptions: ReadonlySet<string>;
@@ -119,7 +123,11 @@ export function rewriteContent(
 ): string {
   const state = new RewriteState(config.table, oldContent);
   for (const option of config.table.options) {
-    state.markProcessed(option.name);
+    const action = option.name === "requirepass"
+      ? config.passwordLine()
+      : "write";
+    if (action !== "keep") state.markProcessed(option.name);
+    if (action !== "write") continue;
     // A cluster node's master is told by the cluster, not by the file.
     if (option.name === "replicaof" && config.values.clusterEnabled) continue;
     // Without a line for its default, an argument of `loadmodule` would apply again.
@@ -158,7 +166,6 @@ export function rewriteFile(
   replaceFile(files, path, content, {
     path: `${path}.${temporarySuffix()}`,
     mode: "create-new",
-    permissions: 0o644,
   });
   log("debug", `Rewritten config file (${path}) successfully`);
 }

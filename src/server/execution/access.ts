@@ -43,7 +43,7 @@ import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import type { AccessControl, Services } from "../../framework/services.ts";
 import type { TextArguments } from "../../framework/spec.ts";
-import type { Config } from "../../config/mod.ts";
+import type { Config, PasswordLine } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
@@ -115,6 +115,8 @@ export class Access implements AccessControl {
   readonly #services: Services;
   /** Users are being changed by no client's command. */
   #isAdopting = false;
+  /** The ACL file defined the default user when it was last read or written. */
+  #isDefaultInFile = false;
 
   constructor(services: Services) {
     const { config, core, table } = services;
@@ -129,7 +131,8 @@ export class Access implements AccessControl {
       services.events.emit("usersChanged");
     };
     this.log = new AclLog(() => config.values.acllogMaxLen);
-    config.userLines = () => this.users.lines();
+    config.userLines = () => this.#configurationLines();
+    config.passwordLine = () => this.#passwordLine();
   }
 
   // -------------------------------------------------------------- logging in
@@ -465,7 +468,7 @@ export class Access implements AccessControl {
    * names; what is wrong with them, for the log.
    */
   loadAtStart(definitions: readonly UserDefinition[]): string[] | undefined {
-    const { aclfile } = this.#services.config.values;
+    const { aclfile, requirepass } = this.#services.config.values;
     if (aclfile !== "" && definitions.length > 0) {
       return [
         "The configuration has both aclfile and user directives. Move the users to the ACL file, or remove aclfile.",
@@ -478,6 +481,11 @@ export class Access implements AccessControl {
     if (error !== undefined) {
       return [toText(error), "Critical error while loading ACLs. Exiting."];
     }
+    if (this.users.default.contradicts(requirepass)) {
+      return [
+        'requirepass contradicts the line "user default", which has other passwords or nopass. Remove one of the two, or give both the same password. CONFIG REWRITE may have added that line.',
+      ];
+    }
     this.#logWarnings();
     const problem = aclfile === "" ? undefined : this.#load(aclfile);
     if (problem !== undefined) {
@@ -485,20 +493,40 @@ export class Access implements AccessControl {
         `Aborting Redis startup because of ACL errors: ${toText(problem)}`,
       ];
     }
-    this.#warnOfOverriddenPassword();
+    if (requirepass !== null && !this.users.default.isEnabled) {
+      this.#services.log.commands.warning(
+        "requirepass lets nobody in, because the default user is disabled.",
+      );
+    }
     return undefined;
   }
 
-  /** Whoever edits `requirepass` expects the former password to stop working. */
-  #warnOfOverriddenPassword(): void {
-    const { aclfile, requirepass } = this.#services.config.values;
-    const user = this.users.default;
-    if (requirepass === null) return;
-    if (!user.isPasswordFree && user.accepts(requirepass)) return;
-    const source = aclfile === "" ? 'the line "user default"' : "the ACL file";
-    this.#services.log.commands.warning(
-      `requirepass has no effect, because ${source} defines the default user. Set the password there.`,
+  /** A second copy of the password would contradict `requirepass` once that is edited. */
+  #configurationLines(): string[] {
+    const { users } = this;
+    const { requirepass } = this.#services.config.values;
+    const isImplied = users.isDefaultImpliedBy(requirepass);
+    return users.lines().filter((line) =>
+      !isImplied || !line.startsWith(`user ${DEFAULT_USER} `)
     );
+  }
+
+  /** `requirepass` is out of date once the default user has been given other passwords. */
+  #passwordLine(): PasswordLine {
+    const { requirepass } = this.#services.config.values;
+    const user = this.users.default;
+    const isOutdated = requirepass === null
+      ? !user.isPasswordFree
+      : user.contradicts(requirepass);
+    if (!isOutdated) return "write";
+    // Otherwise the next start would find no password at all.
+    return this.isDefaultUnsaved ? "keep" : "remove";
+  }
+
+  /** Whether there is an ACL file, and it does not define the default user. */
+  get isDefaultUnsaved(): boolean {
+    return this.#services.config.values.aclfile !== "" &&
+      !this.#isDefaultInFile;
   }
 
   loadFile(asking: Client): string | undefined {
@@ -519,7 +547,15 @@ export class Access implements AccessControl {
     }
     const file = parseAclFile(text, fromText(path), this.users.context);
     if ("errors" in file) return file.errors;
-    this.users.replace(file.users);
+    const { requirepass } = this.#services.config.values;
+    const defined = file.users.get(DEFAULT_USER);
+    if (defined?.contradicts(requirepass)) {
+      return fromText(
+        `requirepass contradicts the line "user default" in ${path}, which has other passwords or nopass. Remove one of the two, or give both the same password.`,
+      );
+    }
+    this.users.replace(file.users, requirepass);
+    this.#isDefaultInFile = defined !== undefined;
     this.#logWarnings();
     return undefined;
   }
@@ -538,8 +574,13 @@ export class Access implements AccessControl {
       replaceFile(files, path, toBytes(lines.join("")), {
         path: `${path}.tmp-${lifecycle.processId}-${nowMs}`,
         mode: "create-new",
-        permissions: 0o644,
       });
+      this.#isDefaultInFile = true;
+      if (this.users.default.contradicts(config.values.requirepass)) {
+        log.commands.warning(
+          "The saved default user contradicts requirepass. Run CONFIG REWRITE or remove requirepass, or the next start is refused.",
+        );
+      }
       return true;
     } catch (error) {
       log.commands.warning(

@@ -25,6 +25,8 @@ export class Inheritance {
   readonly #isSuccessor: boolean;
   /** The values that the arguments of the server have set. */
   #launched: OptionTexts = {};
+  /** `requirepass`, while it is held back. */
+  #password: string | null = null;
   /** The ports that are not open yet, or could not be opened. */
   readonly #closedPorts = new Map<string, string>();
 
@@ -40,6 +42,11 @@ export class Inheritance {
     for (const [name, text] of Object.entries(this.#settings.changedOptions)) {
       config.assignText(name, text);
     }
+    // The inherited users replace those of the files, which the password may contradict by now.
+    if (this.#settings.users !== undefined) {
+      this.#password = config.values.requirepass;
+      config.assignText("requirepass", "");
+    }
     for (const name of PORTS) {
       const [[, port]] = config.get([name]);
       if (port !== "0") this.#closedPorts.set(name, port);
@@ -48,11 +55,12 @@ export class Inheritance {
   }
 
   /** Before the data are loaded. */
-  prepare({ access, clock, log, turns }: Server): void {
+  prepare({ access, clock, config, log, turns }: Server): void {
     const { users, aheadMs } = this.#settings;
     clock.advance(aheadMs);
     turns.tick();
     if (users === undefined) return;
+    if (this.#password !== null) config.assign("requirepass", [this.#password]);
     const file = parseAclFile(users.join("\n"), "users", access.users.context);
     if ("users" in file) return access.users.replace(file.users);
     // The users of the options could have passwords that were revoked.

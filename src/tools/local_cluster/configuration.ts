@@ -3,7 +3,7 @@
  * would read them. All texts are byte strings.
  */
 
-import { lowerCase, toText } from "../../base/byte_string.ts";
+import { lowerCase, toText, trimAscii } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
   Config,
@@ -32,7 +32,9 @@ const PLAIN = /^[\w.:/@%+*-]+$/;
 /** All directives of a text, in order. */
 export function directivesIn(text: string): readonly Directive[] {
   return text.split("\n").flatMap((line) => {
-    const words = line.trim().startsWith("#") ? [] : splitArguments(line) ?? [];
+    const words = trimAscii(line).startsWith("#")
+      ? []
+      : splitArguments(line) ?? [];
     const [name, ...args] = words;
     return name === undefined ? [] : [[lowerCase(name), ...args]];
   });
@@ -48,7 +50,9 @@ export function withDirectives(
 ): string {
   const names = new Set(directives.map(([name]) => optionName(name)));
   const kept = text.split("\n").filter((line) => {
-    const words = line.trim().startsWith("#") ? [] : splitArguments(line) ?? [];
+    const words = trimAscii(line).startsWith("#")
+      ? []
+      : splitArguments(line) ?? [];
     return line !== "" && !names.has(optionName(words[0] ?? ""));
   });
   const included = directives.filter(([name]) => name === "include");
@@ -71,19 +75,34 @@ function lineOf([name, ...args]: Directive): string {
 export type NodeSettings =
   & PersistenceValues
   & ReplicationValues
-  & ClusterValues;
+  & ClusterValues
+  & { readonly hasRenames: boolean };
 
 /** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
 export function readConfiguration(files: Files, text: string): NodeSettings {
-  return loadConfiguration(files, text).of([
+  const { config, directives } = load(files, text);
+  const { values } = config.of([
     ...PERSISTENCE_OPTIONS,
     ...REPLICATION_OPTIONS,
     ...CLUSTER_OPTIONS,
-  ]).values;
+  ]);
+  return { ...values, hasRenames: directives.renames.length > 0 };
 }
 
 /** The configuration that a node would make of a text. Throws {@linkcode ConfigurationError}. */
 export function loadConfiguration(files: Files, text: string): Config {
+  return load(files, text).config;
+}
+
+/** Whether a text, or a file that it includes, defines a user. Throws {@linkcode ConfigurationError}. */
+export function definesUser(files: Files, text: string, name: string): boolean {
+  return load(files, text).directives.users.some(([one]) => one === name);
+}
+
+function load(
+  files: Files,
+  text: string,
+): { config: Config; directives: Loader["directives"] } {
   const warnings: string[] = [];
   const config = new Config({
     files: unchanged(files),
@@ -101,7 +120,7 @@ export function loadConfiguration(files: Files, text: string): Config {
     const reason = toText(error.stderr).trim() || warnings.join("\n");
     throw new ConfigurationError(reason);
   }
-  return config;
+  return { config, directives: loader.directives };
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { DEFAULT_USER, hashPassword } from "../../acl/mod.ts";
-import { toText } from "../../base/byte_string.ts";
+import { toText, trimAscii } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
 import {
@@ -92,12 +92,13 @@ function checkAclFile(
   // The node reports a file that is missing.
   if (files.stat(path) === null) return;
   const lines = decodeTextFile(files.readFile(path)).split("\n");
-  const rules = lines.map((line) => line.trim().split(" ") as [string]).find(
-    isDefaultUser,
-  );
-  if (hasPassword(rules ?? ["nopass"], password)) return;
+  const rules = lines.map((line) => trimAscii(line).split(" ") as [string])
+    .find(
+      isDefaultUser,
+    );
+  if (rules === undefined || hasPassword(rules, password)) return;
   throw new ConfigurationError(
-    `--requirepass would have no effect, because ${path} defines the users. Give the default user that password there first.`,
+    `--requirepass contradicts the default user in ${path}. Give it that password there first.`,
   );
 }
 

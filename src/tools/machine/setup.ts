@@ -1,11 +1,13 @@
 /** Turns the command line of `serve` into the files of a machine. */
 
+import { DEFAULT_USER } from "../../acl/mod.ts";
 import { fromText } from "../../base/byte_string.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { type Address, addressText } from "../common/address.ts";
 import { STORE_PREFIX } from "../common/secret_file.ts";
 import {
+  definesUser,
   type Directive,
   type NodeSettings,
   readConfiguration,
@@ -158,7 +160,12 @@ export function configure(
   folder.facts = facts;
   const given = settingsOf(parts, options);
   if (!facts.hasJoined || !folder.hasDefaults) {
-    folder.writeDefaults(defaultsOf(facts, given, secrets[0]));
+    const text = withDirectives("", options.directives);
+    // Protected mode would refuse the other machines.
+    const needsPassword = given.protectedMode && given.requirepass === null &&
+      given.aclfile === "" && !definesUser(files, text, DEFAULT_USER);
+    const password = needsPassword ? clientPassword(secrets[0]) : undefined;
+    folder.writeDefaults(defaultsOf(facts, password));
   }
   const [secret, alternate = ""] = secrets.map(fromText);
   const directives: Directive[] = [
@@ -186,19 +193,15 @@ export function configure(
 
 function defaultsOf(
   { own }: MachineFacts,
-  given: NodeSettings,
-  secret: string,
+  password: string | undefined,
 ): string {
-  // Protected mode would refuse the other machines.
-  const needsPassword = given.protectedMode && given.requirepass === null &&
-    given.aclfile === "";
   return `# The defaults of aikv-cluster serve. Its options and its configuration file override them.
 port ${own.port}
 logfile server.log
 appendonly yes
 cluster-forward yes
 cluster-sentinel-port ${own.port + PORT_OFFSETS.sentinel}
-${needsPassword ? `requirepass ${clientPassword(secret)}\n` : ""}`;
+${password === undefined ? "" : `requirepass ${password}\n`}`;
 }
 
 /** The node asks its own machine's member first, which fails only together with it. */

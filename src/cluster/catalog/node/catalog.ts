@@ -191,8 +191,12 @@ export class Catalog {
   }
 
   /** The server has just read or written the file of a part. */
-  noteFile(part: PartName, source: "load" | "save"): void {
-    this.edits.noteFile(part, source, (id) => this.isCurrent(id));
+  noteFile(
+    part: PartName,
+    source: "load" | "save",
+    isInFile: (name: string) => boolean = () => true,
+  ): void {
+    this.edits.noteFile(part, source, (id) => this.isCurrent(id), isInFile);
     this.#shareEdits();
     this.copy.save(this.#owner);
   }

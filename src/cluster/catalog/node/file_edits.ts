@@ -166,11 +166,13 @@ export class FileEdits {
     part: PartName,
     source: "load" | "save",
     isApplied: (id: string) => boolean,
+    isInFile: (name: string) => boolean,
   ): void {
     const { file, mayDiffer } = this.#parts[part];
     const isLasting = file!.kind() === "lasting";
     for (const [item, after] of this.#itemsOf(part)) {
       const { name, entry, configured: before = null, edits = [] } = item;
+      if (!isInFile(name)) continue;
       const mayBeOwn = mayDiffer?.(name) === true;
       const isSaved = (item.isSaved === true || mayBeOwn) &&
         isApplied(idOf(item)) && after !== entry?.value;

@@ -44,7 +44,18 @@ export class SharedSettings implements SettingsControl<Call> {
   }
 
   noteFile(part: "users" | "options", source: "load" | "save"): void {
-    this.#parts.catalog.noteFile(part, source);
+    const { catalog } = this.#parts;
+    const { access, config } = this.#server;
+    if (!access.isDefaultUnsaved) return catalog.noteFile(part, source);
+    // At the next start, `requirepass` makes the default user.
+    const isDefault = (name: string): boolean => name === DEFAULT_USER;
+    if (part === "users") {
+      return catalog.noteFile(part, source, (name) => !isDefault(name));
+    }
+    catalog.noteFile(part, source);
+    if (access.users.isDefaultImpliedBy(config.values.requirepass)) {
+      catalog.noteFile("users", source, isDefault);
+    }
   }
 
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void {

@@ -165,7 +165,7 @@ Deno.test("--requirepass is refused if an ACL file contradicts it", () => {
   });
   assert.throws(
     () => configure(files, { directives: [["requirepass", "new"]] }),
-    /no effect, because .users.acl defines/,
+    /contradicts the default user in .users.acl/,
   );
   assert.deepEqual(settingsOf(folder).map((one) => one.masterauth), [
     "old",
