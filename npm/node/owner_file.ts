@@ -5,6 +5,7 @@
 
 import fs from "node:fs";
 import { join } from "node:path";
+import { newFileMode } from "../../src/platform/_file_modes.ts";
 import type { Secrets } from "../../src/sharing/transport/wire.ts";
 
 const NAME = "aikv.owner";
@@ -47,7 +48,7 @@ export function readOwner(directory: string): OwnerFile | undefined {
   }
 }
 
-/** Those who may write the data files may read it, as the umask decides. */
+/** Those who may write the data files may read it. */
 export function writeOwner(
   directory: string,
   address: OwnerAddress,
@@ -65,7 +66,7 @@ export function writeOwner(
       members,
       ...address,
     }),
-    { mode: 0o660, flag: "wx" },
+    { mode: newFileMode(path), flag: "wx" },
   );
   fs.renameSync(`${path}.new`, path);
 }

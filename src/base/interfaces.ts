@@ -53,7 +53,10 @@ export interface OpenOptions {
    * `create-new`: fail with `EEXIST` if present. `truncate`: create or empty.
    */
   readonly mode: "append" | "append-existing" | "create-new" | "truncate";
-  /** Permission bits of a file that is created, before the umask. Default `0o666`. */
+  /**
+   * Permission bits of a file that is created, before the umask. By default it is for its
+   * owner alone, and in a setgid directory also for the group.
+   */
   readonly permissions?: number;
   /**
    * Other processes append to the file, too, such as to a log for people: what a
@@ -130,7 +133,10 @@ export interface Files {
   open(path: string, options: OpenOptions): OpenFile;
   openToRead(path: string): ReadableFile;
   openPositioned(path: string): PositionedFile;
+  /** A file that replaces another gets its mode, and its owner and group if that is permitted. */
   rename(from: string, to: string): void;
+  /** The file that a symbolic link finally leads to; undefined if the path is no such link. */
+  linkTarget?(path: string): string | undefined;
   /** `rename` while the process goes on: giving up a large file takes its time. */
   renameInBackground(from: string, to: string): Promise<void>;
   /** Another name for a file; fails with `EXDEV` on another file system. */
@@ -146,7 +152,7 @@ export interface Files {
   reclaimSpace?(): Promise<void>;
   /** Cuts a file off at a length. */
   truncate(path: string, bytes: number): void;
-  /** Makes a directory, unless it is there. */
+  /** Makes a directory, unless it is there. It is as private as a new file. */
   makeDirectory(path: string): void;
   /**
    * Makes a directory that is this user's alone, unless it is there; fails with

@@ -12,7 +12,10 @@ export interface Temporary extends Partial<OpenOptions> {
 /** The bytes of a file, or a function that writes them. */
 type Content = Uint8Array | ((file: OpenFile) => void);
 
-/** Returns when the new content would survive a power cut. Throws `FileError`. */
+/**
+ * Returns when the new content would survive a power cut. A symbolic link stays, and its
+ * target is replaced. Throws `FileError`.
+ */
 export function replaceFile(
   files: Files,
   path: string,
@@ -25,10 +28,15 @@ export function replaceFile(
 /** `replaceFile` for a file that must stay open, such as one that holds a lock. */
 export function replaceAndKeepOpen(
   files: Files,
-  path: string,
+  name: string,
   content: Content,
-  { path: temporary = `${path}.new`, ...options }: Temporary = {},
+  { path: temporaryName = `${name}.new`, ...options }: Temporary = {},
 ): OpenFile {
+  const path = files.linkTarget?.(name) ?? name;
+  // The target may be on another file system.
+  const temporary = path === name
+    ? temporaryName
+    : `${directoryOf(path)}/${temporaryName.split(/[\\/]/).at(-1)}`;
   const file = files.open(temporary, { mode: "truncate", ...options });
   try {
     if (typeof content === "function") content(file);

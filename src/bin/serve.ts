@@ -176,7 +176,7 @@ function writePidFile(
   const { pidfile } = config.values;
   if (!pidfile) return;
   try {
-    const file = files.open(pidfile, { mode: "truncate" });
+    const file = files.open(pidfile, { mode: "truncate", permissions: 0o644 });
     file.write(encoder.encode(`${process.id}\n`));
     file.close();
   } catch (error) {

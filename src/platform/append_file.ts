@@ -58,7 +58,7 @@ export class AppendFile implements OpenFile {
       append: true,
       create: mode === "append" || mode === "truncate",
       createNew: mode === "create-new",
-      mode: permissions ?? 0o666,
+      mode: permissions ?? 0o600,
     });
     try {
       const file = new AppendFile(descriptor, isShared ?? false);

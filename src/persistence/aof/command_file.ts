@@ -68,7 +68,7 @@ export class CommandFile implements SnapshotFile {
 
     this.#options = options;
     const { path, temporaryPath, syncsIncrementally } = options;
-    const temporary = { path: temporaryPath, permissions: 0o644 };
+    const temporary = { path: temporaryPath };
     this.#file = new Replacement(files, path, temporary, syncsIncrementally);
   }
 

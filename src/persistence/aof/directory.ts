@@ -101,7 +101,7 @@ export class AofDirectory {
     let file: OpenFile | undefined = undefined;
     let isFree = true;
     try {
-      file = this.files.open(path, { mode: "append", permissions: 0o644 });
+      file = this.files.open(path, { mode: "append" });
       isFree = file.tryLock();
     } catch (error) {
       // Such as a network's file system without locks, or a full one.

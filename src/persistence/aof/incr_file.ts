@@ -15,7 +15,7 @@ import {
   writeChecksumLine,
 } from "./annotation.ts";
 
-const OPTIONS = { permissions: 0o644, isBusy: true } as const;
+const OPTIONS = { isBusy: true } as const;
 
 /** Bytes at the end of a file that no checksum guards, and theirs. */
 export interface Unchecked {

@@ -20,6 +20,12 @@ import {
   toFileError,
 } from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import {
+  inheritAccess,
+  linkTarget,
+  newDirectoryMode,
+  newFileMode,
+} from "../_file_modes.ts";
 import { freeBytesAt } from "../_free_space.ts";
 import { type Bind, LockSocket } from "../_lock_socket.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
@@ -185,8 +191,9 @@ export class DenoFiles implements Files {
 
   open(path: string, options: OpenOptions): OpenFile {
     const target = options.isShared ? followLink(path) : path;
+    const { permissions = newFileMode(path) } = options;
     return standardFile(target, streams) ??
-      AppendFile.open(options, (flags) => {
+      AppendFile.open({ ...options, permissions }, (flags) => {
         const file = attempt(path, () => Deno.openSync(path, { ...flags }));
         return options.isBusy && this.#directWrite
           ? new BusyFile(file, path, this.#directWrite)
@@ -207,11 +214,17 @@ export class DenoFiles implements Files {
     attempt(existing, () => Deno.linkSync(existing, name));
   }
 
+  linkTarget(path: string): string | undefined {
+    return linkTarget(path);
+  }
+
   rename(from: string, to: string): void {
+    inheritAccess(from, to);
     attempt(from, () => Deno.renameSync(from, to));
   }
 
   renameInBackground(from: string, to: string): Promise<void> {
+    inheritAccess(from, to);
     return attemptLater(from, () => Deno.rename(from, to));
   }
 
@@ -232,7 +245,8 @@ export class DenoFiles implements Files {
   }
 
   makeDirectory(path: string): void {
-    attempt(path, () => Deno.mkdirSync(path, { recursive: true, mode: 0o755 }));
+    const mode = newDirectoryMode(path);
+    attempt(path, () => Deno.mkdirSync(path, { recursive: true, mode }));
   }
 
   makeOwnDirectory(path: string): void {

@@ -20,6 +20,12 @@ import {
   toFileStat,
 } from "../_descriptor_file.ts";
 import { ignoreUnsupportedSync } from "../_directory_sync.ts";
+import {
+  inheritAccess,
+  linkTarget,
+  newDirectoryMode,
+  newFileMode,
+} from "../_file_modes.ts";
 import { freeBytesAt } from "../_free_space.ts";
 import { followLink, standardFile } from "../_standard_files.ts";
 import {
@@ -154,8 +160,9 @@ export class NodeFiles implements Files {
 
   open(path: string, options: OpenOptions): OpenFile {
     const target = options.isShared ? followLink(this.#at(path)) : path;
+    const { permissions = newFileMode(this.#at(path)) } = options;
     return standardFile(target, streams) ?? AppendFile.open(
-      options,
+      { ...options, permissions },
       (flags) => openToAppend(this.#at(path), flags, options.isShared ?? false),
     );
   }
@@ -172,11 +179,17 @@ export class NodeFiles implements Files {
     attempt(existing, () => fs.linkSync(this.#at(existing), this.#at(name)));
   }
 
+  linkTarget(path: string): string | undefined {
+    return linkTarget(this.#at(path));
+  }
+
   rename(from: string, to: string): void {
+    inheritAccess(this.#at(from), this.#at(to));
     attempt(from, () => fs.renameSync(this.#at(from), this.#at(to)));
   }
 
   renameInBackground(from: string, to: string): Promise<void> {
+    inheritAccess(this.#at(from), this.#at(to));
     return attemptLater(
       from,
       () => fs.promises.rename(this.#at(from), this.#at(to)),
@@ -200,9 +213,10 @@ export class NodeFiles implements Files {
   }
 
   makeDirectory(path: string): void {
+    const mode = newDirectoryMode(this.#at(path));
     attempt(
       path,
-      () => fs.mkdirSync(this.#at(path), { recursive: true, mode: 0o755 }),
+      () => fs.mkdirSync(this.#at(path), { recursive: true, mode }),
     );
   }
 
