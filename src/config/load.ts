@@ -68,7 +68,8 @@ export class Loader {
   readonly directives: Directives = { renames: [], users: [] };
   readonly #config: Config;
   readonly #hooks: LoadHooks;
-  readonly #renamed = new Map<string, boolean>();
+  /** By the names that `rename-command` has given or taken: the command's own name, or null. */
+  readonly #renamed = new Map<string, string | null>();
   /**
    * The first `save` line replaces the defaults, those after it add to it;
    * but after an include every one replaces what was before. That is an
@@ -143,7 +144,7 @@ export class Loader {
     if (!words) return "Unbalanced quotes in configuration line";
     // Words end at a NUL, which would hide the rest of the line.
     if (words.length === 0) {
-      return /[^\0\s]/.test(line)
+      return /[^\0 \t-\r]/.test(line)
         ? "The line begins with a NUL byte. Save the file as UTF-8"
         : null;
     }
@@ -244,13 +245,20 @@ export class Loader {
   #rename(from: string, to: string): string | null {
     const { commandExists } = this.#hooks;
     if (commandExists === undefined) return null;
-    const exists = (name: string) =>
-      this.#renamed.get(lowerCase(name)) ?? commandExists(name);
-    if (!exists(from)) return "No such command in rename-command";
-    this.#renamed.set(lowerCase(from), false);
+    const commandOf = (name: string): string | null => {
+      const known = this.#renamed.get(lowerCase(name));
+      if (known !== undefined) return known;
+      return commandExists(name) ? lowerCase(name) : null;
+    };
+    const command = commandOf(from);
+    if (command === null) return "No such command in rename-command";
+    this.#renamed.set(lowerCase(from), null);
     if (to !== "") {
-      if (exists(to)) return "Target command name already exists";
-      this.#renamed.set(lowerCase(to), true);
+      if (commandOf(to) !== null) return "Target command name already exists";
+      if (commandExists(to) && lowerCase(to) !== command) {
+        return "The new name is that of another command, which logs and replicas still use. Choose a name that no command has";
+      }
+      this.#renamed.set(lowerCase(to), command);
     }
     this.directives.renames.push({ from, to });
     return null;

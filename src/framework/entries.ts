@@ -114,6 +114,8 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
   readonly commands: readonly CommandEntry[];
   /** Top-level commands by the names they are called by, lower case. */
   readonly names: ReadonlyMap<string, CommandEntry>;
+  /** The top-level commands that clients cannot call by their own names, by those names. */
+  readonly renamed: ReadonlyMap<string, CommandEntry>;
   /** The bit of every ACL category, in the order of `ACL CAT`. It extends {@link ACL_BITS}. */
   readonly categoryBits: ReadonlyMap<AclCategory, number>;
 
@@ -176,6 +178,10 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
       if (to !== "") names.set(lowerCase(to), entry);
     }
     this.names = names;
+    this.renamed = new Map(
+      topLevel.filter((entry) => names.get(entry.fullName) !== entry)
+        .map((entry) => [entry.fullName, entry]),
+    );
     const callable = new Set(names.values());
     this.commands = topLevel.filter((entry) => callable.has(entry));
   }
@@ -190,6 +196,11 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
     if (sub === undefined || entry === undefined) return entry;
     if (rest.length > 0) return undefined;
     return entry.subcommands.find(({ spec }) => spec.name === sub);
+  }
+
+  /** A top-level command by its own name or by the one that clients use, in lower case. */
+  byAnyName(name: string): CommandEntry | undefined {
+    return this.names.get(name) ?? this.renamed.get(name);
   }
 
   /** The ACL categories of a command with the implied ones, without `@`, in Redis's order. */

@@ -67,6 +67,7 @@ import { Lane } from "./execution/lane.ts";
 import { MemoryCheck } from "./execution/memory_check.ts";
 import { Monitors } from "./execution/monitor.ts";
 import { registerNames } from "./execution/names.ts";
+import { RenamedCommands } from "./execution/renamed_commands.ts";
 import { Pause } from "./execution/pause.ts";
 import { Admission } from "./execution/admission.ts";
 import { CommandSizes } from "./execution/command_sizes.ts";
@@ -168,6 +169,7 @@ export class Server implements Services, ServerFigures {
 
   // Execution.
   readonly access: Access;
+  readonly renamed: RenamedCommands;
   readonly memoryCheck: MemoryCheck;
   readonly heapPressure: HeapPressure;
   readonly retained: RetainedMemory;
@@ -267,6 +269,7 @@ export class Server implements Services, ServerFigures {
       ({ id }) => this.clients.connections.get(id),
     );
     this.access = new Access(this);
+    this.renamed = new RenamedCommands(core, table, this.access);
     this.pause = new Pause(() => this.#followPause(), () => this.turns.nowMs);
     this.memoryCheck = new MemoryCheck(this);
     this.heapPressure = new HeapPressure(this, this.memoryCheck);

@@ -303,7 +303,9 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   get login(): Sharding["login"] {
-    return this.catalog.isOn && this.catalog.copy.of("users").size > 0
+    const hasUsers = this.catalog.isOn &&
+      this.catalog.copy.of("users").size > 0;
+    return hasUsers || this.server.table.renamed.size > 0
       ? this.#login.credentials
       : undefined;
   }

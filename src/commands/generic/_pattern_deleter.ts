@@ -100,6 +100,7 @@ class Deletion {
     if (this.#local.isClosed) return;
     const client = this.#local.client!;
     server.access.logInAs(client, caller.user);
+    server.renamed.exempt(client);
     client.db = caller.db;
     client.name = caller.name;
     client.libraryName = "unlinkmatch";

@@ -86,7 +86,7 @@ export class Apply implements LogRunner {
     this.#isLive = context.kind === "stream";
     this.#context = context;
     this.#user = almighty(server.table, server.config);
-    this.#replconf = server.table.find("replconf")?.id ?? -1;
+    this.#replconf = server.table.byAnyName("replconf")?.id ?? -1;
   }
 
   /** `client` is who seems to send the stream; nobody if it is absent. */
@@ -195,9 +195,8 @@ export class Apply implements LogRunner {
       const { client } = this;
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
       const isHeld = client.inMulti || this.#isForRedis;
-      const next = this.#server.core.laneResume(
-        client.db,
-        isHeld ? LOG : LOG | mode,
+      const next = this.#resolve(
+        this.#server.core.laneResume(client.db, isHeld ? LOG : LOG | mode),
       );
       const taken = length - lane.left;
       const isCommand = next >= 0 || next === UNKNOWN_COMMAND && this.#isLive;
@@ -220,6 +219,13 @@ export class Apply implements LogRunner {
     }
   }
 
+  /** The lane's next step, with the ID of a renamed command in place of `UNKNOWN_COMMAND`. */
+  #resolve(next: number): number {
+    if (next !== UNKNOWN_COMMAND) return next;
+    const id = this.#server.renamed.forStream();
+    return id < 0 ? next : id;
+  }
+
   get client(): Client {
     return this.#client;
   }
@@ -235,7 +241,8 @@ export class Apply implements LogRunner {
     if (kind === "pass") this.#isForRedis = true;
     if (kind === "run") this.#isForRedis = false;
     if (this.#isForRedis) return;
-    const own = kind === "run" ? this.#server.core.x.nameFind() : id;
+    let own = kind === "run" ? this.#server.core.x.nameFind() : id;
+    if (own < 0) own = this.#server.renamed.forStream();
     if (own >= 0) this.#process(own, taken);
     else this.#reportUnknown();
   }

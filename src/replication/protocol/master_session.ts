@@ -55,6 +55,7 @@ export type SyncAnswer =
 const CAPABILITIES = ["eof", "psync2"];
 /** A master that has no users yet, or wants a password first, answers so to PING. */
 const NEEDS_LOGIN = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
+const UNKNOWN_COMMAND = /^-ERR unknown command/;
 const FULL = /^\+FULLRESYNC ([^ ]{40}) (\d+)/;
 const CONTINUE = /^\+CONTINUE(?: ([^ ]{40}))?/;
 
@@ -118,7 +119,9 @@ export class MasterSession {
     const log = this.#log;
     this.command("PING");
     const pong = await this.input.line();
-    if (!pong.startsWith("+") && !NEEDS_LOGIN.test(pong)) {
+    const isAlive = pong.startsWith("+") || NEEDS_LOGIN.test(pong) ||
+      UNKNOWN_COMMAND.test(pong);
+    if (!isAlive) {
       throw new LinkLost(`Error reply to PING from master: '${pong}'`, true);
     }
     log.notice("Master replied to PING, replication can continue...");
@@ -185,6 +188,13 @@ export class MasterSession {
   async #hear(what: string): Promise<void> {
     const reply = await this.reply();
     if (!reply.startsWith("-")) return;
+    // It would take this server for an old Redis, and leave out what that cannot hold.
+    if (UNKNOWN_COMMAND.test(reply)) {
+      throw new LinkLost(
+        "The master does not know REPLCONF. Remove its rename-command line for that command",
+        true,
+      );
+    }
     this.#log.notice(
       `(Non critical) Master does not understand REPLCONF ${what}: ${reply}`,
     );

@@ -250,7 +250,8 @@ export class ScriptCaller implements ScriptHost {
   }
 
   /** The command in the frame; undefined if there is none. */
-  #entry(id: number): CommandEntry | undefined {
+  #entry(found: number): CommandEntry | undefined {
+    const id = found < 0 ? this.#server.renamed.forScript() : found;
     if (id < 0) return undefined;
     const entry = this.#server.table.entries[id];
     const isIncomplete = entry.subcommands.length > 0 &&

@@ -1,5 +1,6 @@
 /** The kinds of commands, for transports that pair each with one reply. */
 
+import { lowerCase } from "../../base/byte_string.ts";
 import { latin1FromBytes } from "../../base/latin1.ts";
 import type { Part } from "../../base/resp/encoder.ts";
 import {
@@ -30,7 +31,7 @@ const NAME_BYTES_MAX = 256;
 
 function nameOf(part: Part = ""): string {
   if (part.length > NAME_BYTES_MAX) return "";
-  return typeof part === "string" ? part : latin1FromBytes(part);
+  return lowerCase(typeof part === "string" ? part : latin1FromBytes(part));
 }
 
 export function kindOfEntry(entry: CommandEntry): CallKind {
@@ -51,10 +52,10 @@ export function entryOf(
   table: CommandTable,
   command: readonly Part[],
 ): CommandEntry | undefined {
-  const name = nameOf(command[0]);
-  const entry = table.names.get(name.toLowerCase());
+  const entry = table.byAnyName(nameOf(command[0]));
   if (!entry?.subcommands.length) return entry;
-  return table.find(`${name}|${nameOf(command[1])}`) ?? entry;
+  const name = nameOf(command[1]);
+  return entry.subcommands.find(({ spec }) => spec.name === name) ?? entry;
 }
 
 /** An unknown command is plain: the server answers it with an error. */

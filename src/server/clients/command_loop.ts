@@ -384,7 +384,9 @@ export class CommandLoop implements InputTaker {
         const mode = parts.lane.modeFor(client, this.#turnBytes);
         executor.runTransaction(client, mode);
       } else if (next === UNKNOWN_COMMAND) {
-        executor.rejections.rejectUnknown(client);
+        const id = parts.renamed.forClient(client);
+        if (id >= 0) executor.process(client, id);
+        else executor.rejections.rejectUnknown(client);
       } else if (next === PROTOCOL_ERROR) {
         executor.rejections.rejectMalformed(client);
         return;

@@ -18,6 +18,7 @@ import type { SharedReplies } from "./shared_replies.ts";
 import type { PauseControl, ServerState } from "../../framework/services.ts";
 import type { CommandLifecycle } from "../execution/command_lifecycle.ts";
 import type { Lane } from "../execution/lane.ts";
+import type { RenamedCommands } from "../execution/renamed_commands.ts";
 import type { Turns } from "../execution/turns.ts";
 
 /** The objects that all connections share. Their registry creates it. */
@@ -37,6 +38,7 @@ export interface ConnectionParts {
   readonly sendBuffers: BufferPool;
   readonly sharedReplies: SharedReplies;
   readonly executor: CommandLifecycle;
+  readonly renamed: RenamedCommands;
   readonly lane: Lane;
   readonly turns: Turns;
   /** The gate through which replies leave. */

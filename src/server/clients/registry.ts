@@ -67,7 +67,7 @@ export class Registry implements ClientRegistry {
   #nextId = 1;
 
   constructor(
-    services: Services,
+    services: Services & Pick<ConnectionParts, "renamed">,
     executor: CommandLifecycle,
     lane: Lane,
     turns: Turns,
@@ -102,6 +102,7 @@ export class Registry implements ClientRegistry {
       sendBuffers: new BufferPool(SEND_PIECE_BYTES, SEND_BUFFERS_KEPT),
       sharedReplies,
       executor,
+      renamed: services.renamed,
       lane,
       turns,
       replyGate: this.replyGate,

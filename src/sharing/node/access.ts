@@ -37,7 +37,10 @@ export function logIn(server: Server, client: Client, name: string): void {
   const user = name === OWN_USER
     ? userWithRights("owner", "", context)
     : access.users.get(name) ?? new User(name, context);
-  if (name === OWN_USER) ownUsers.add(user);
+  if (name === OWN_USER) {
+    ownUsers.add(user);
+    server.renamed.exempt(user);
+  }
   access.logInAs(client, user);
 }
 

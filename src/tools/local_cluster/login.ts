@@ -12,7 +12,7 @@ import type { NodeSettings } from "./configuration.ts";
 
 /**
  * Those of the nodes among themselves, as byte strings. Once a node has entries of the
- * catalog, its configuration may no longer have the password.
+ * catalog, its configuration may no longer have the password. They also lift `rename-command`.
  */
 export function loginOf(
   files: Files,
@@ -26,7 +26,7 @@ export function loginOf(
   );
   const hasCatalog = copy === undefined ||
     copy?.items.some(({ entry }) => entry !== undefined);
-  const secret = (hasCatalog || kind === "serve") &&
+  const secret = (hasCatalog || kind === "serve" || settings.hasRenames) &&
     (clusterSecret
       ? toBytes(clusterSecret)
       : readSecret(files, clusterStore.slice("file:".length)));

@@ -11,14 +11,17 @@ import { NODE_USER, nodePassword } from "../node_login.ts";
 export class NodeLogin {
   readonly #secrets: Secrets;
 
-  constructor({ access }: Server, secrets: Secrets) {
+  constructor({ access, renamed, table }: Server, secrets: Secrets) {
     this.#secrets = secrets;
+    // This creates the secret's file, without which `aikv-cluster` is an ordinary client.
+    if (table.renamed.size > 0) this.#passwords();
     access.unlistedUser = (name, password) => {
       const isRight = name === NODE_USER &&
         this.#passwords().some((one) => equalsDigest(one, password));
-      return isRight
-        ? userWithRights(NODE_USER, "", access.users.context)
-        : undefined;
+      if (!isRight) return undefined;
+      const user = userWithRights(NODE_USER, "", access.users.context);
+      renamed.exempt(user);
+      return user;
     };
   }
 

@@ -317,7 +317,8 @@ export class RelayedScript implements ScriptHost {
     return passes ? "passed" : "awaited";
   }
 
-  #entryOf(id: number): CommandEntry | undefined {
+  #entryOf(found: number): CommandEntry | undefined {
+    const id = found < 0 ? this.#server.renamed.forScript() : found;
     const entry = this.#server.table.entries[id] as CommandEntry | undefined;
     const isIncomplete = entry?.subcommands.length &&
       this.core.x.frameCount() > 1;

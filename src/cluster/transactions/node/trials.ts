@@ -4,7 +4,6 @@
  * between turns, so nobody else sees a trial, even one that stays open (open_trial.ts).
  */
 
-import { lowerCase } from "../../../base/byte_string.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
 import { Client } from "../../../framework/client.ts";
@@ -393,7 +392,7 @@ export class Trials {
   /** As a replica applies them: nothing refuses a command, and nothing expires. */
   #replay(call: Call, effects: string, isQuiet: boolean): void {
     if (effects === "") return;
-    const { core, executor, keyspace, table } = this.#server;
+    const { core, executor, keyspace, renamed, table } = this.#server;
     const { x } = call;
     const client = this.#replayer;
     const { resourceFailures } = executor.invoker;
@@ -406,7 +405,11 @@ export class Trials {
           client.db = Number(call.argText(1));
           return;
         }
-        const entry = table.entries[x.nameFind()] ?? this.#renamed(call);
+        const entry = table.entries[x.nameFind()] ??
+          table.entries[renamed.forStream()];
+        if (entry === undefined) {
+          throw new Refusal(`ERR unknown command '${call.argText(0)}'`);
+        }
         executor.replay(client, entry);
         if (executor.invoker.resourceFailures !== resourceFailures) {
           throw new OutOfMemory();
@@ -415,16 +418,6 @@ export class Trials {
     } finally {
       x.holdExpiry(0);
     }
-  }
-
-  /** Effects use a command's own name even if `rename-command` has given it another. */
-  #renamed(call: Call): CommandEntry {
-    const name = call.argText(0);
-    const subcommand = call.x.frameCount() > 1 ? call.argText(1) : "";
-    const entry = this.#detached.entryOf(lowerCase(`${name}|${subcommand}`)) ??
-      this.#detached.entryOf(lowerCase(name));
-    if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
-    return entry;
   }
 }
 
