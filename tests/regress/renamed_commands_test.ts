@@ -5,6 +5,9 @@ import { toBytes } from "../../src/base/byte_string.ts";
 import { NODE_USER } from "../../src/cluster/bus/node_login.ts";
 import { COMMAND_TABLE, commandTable } from "../../src/composition/mod.ts";
 import { connectOwner } from "../../src/sharing/node/access.ts";
+import { readConfiguration } from "../../src/tools/local_cluster/configuration.ts";
+import { loginOf } from "../../src/tools/local_cluster/login.ts";
+import { MemoryFiles } from "../_support/memory_files.ts";
 import {
   BackupMachine,
   synchronousWasm,
@@ -236,6 +239,13 @@ Deno.test("a restore either works without a command or refuses before it changes
       target.kill();
     }
   });
+});
+
+Deno.test("aikv-cluster proves the secret to nodes that have renamed commands", () => {
+  const files = new MemoryFiles();
+  const text = 'cluster-secret shared\nrename-command INFO ""';
+  const settings = readConfiguration(files, text);
+  assert.equal(loginOf(files, { directory: "/", settings }).user, NODE_USER);
 });
 
 Deno.test("a command cannot take the own name of another", () => {

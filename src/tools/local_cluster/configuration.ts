@@ -12,7 +12,7 @@ import {
   splitArguments,
   StartupError,
 } from "../../config/mod.ts";
-import { OPTION_TABLE } from "../../composition/mod.ts";
+import { COMMAND_TABLE, OPTION_TABLE } from "../../composition/mod.ts";
 import {
   PERSISTENCE_OPTIONS,
   type PersistenceValues,
@@ -110,6 +110,7 @@ function load(
     temporarySuffix: () => "unused",
   }, OPTION_TABLE);
   const loader = new Loader(config, {
+    commandExists: (name) => COMMAND_TABLE.names.has(lowerCase(name)),
     readStandardInput: () => new Uint8Array(),
   });
   try {
