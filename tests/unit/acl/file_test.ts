@@ -1,7 +1,7 @@
 /** The file of users. */
 
 import assert from "node:assert/strict";
-import { parseAclFile, Users } from "../../../src/acl/mod.ts";
+import { hashPassword, parseAclFile, Users } from "../../../src/acl/mod.ts";
 import { described, newContext } from "./_context.ts";
 
 const NO_CHANGE =
@@ -12,7 +12,7 @@ function errorsOf(text: string): string {
   return "errors" in file ? file.errors.replace(NO_CHANGE, "") : "none";
 }
 
-Deno.test("a file replaces all users, and what it leaves out is gone", () => {
+Deno.test("a file replaces all users, and only the default user's password outlasts it", () => {
   const context = newContext();
   const users = new Users(context);
   users.set("old", ["on"]);
@@ -37,7 +37,7 @@ Deno.test("a file replaces all users, and what it leaves out is gone", () => {
   users.replace(none.users);
   assert.equal(
     described(users, "default"),
-    "on nopass sanitize-payload ~* &* +@all",
+    `on sanitize-payload #${hashPassword("x")} ~* &* +@all`,
   );
 });
 

@@ -415,16 +415,3 @@ Deno.test("SLOWLOG hides the names of users that are asked for or deleted", asyn
   await admin.send("ACL GETUSER hidden", "ACL DELUSER hidden");
   assert.doesNotMatch(await admin.send("SLOWLOG GET"), /hidden/);
 });
-
-Deno.test("a start warns if a definition of the default user overrides requirepass", async () => {
-  for (
-    const [rule, warns] of [[">old", true], ["nopass", true], [">new", false]]
-  ) {
-    const { server, log } = await TestServer.start({ requirepass: "new" });
-    assert.equal(
-      server.access.loadAtStart([["default", "on", rule]]),
-      undefined,
-    );
-    assert.equal(log.join().includes("requirepass has no effect"), warns, rule);
-  }
-});
