@@ -1,6 +1,6 @@
 /** A user: who may log in with which password, and what it may then do. */
 
-import { lowerCase, untilNul } from "../base/byte_string.ts";
+import { type ByteString, lowerCase, untilNul } from "../base/byte_string.ts";
 import { equalsDigest } from "../base/sha256.ts";
 import { splitArguments } from "../config/mod.ts";
 import type { Catalogue } from "./catalogue.ts";
@@ -84,6 +84,22 @@ export class User {
         .filter(({ permissions }) => (permissions & READ) !== 0)
         .map(({ text }) => text)
     );
+  }
+
+  /**
+   * Tests whether it may learn that a key exists: some selector has a pattern for it,
+   * whatever its commands are. Undefined if that holds for all keys.
+   *
+   * @param db undefined where the database is not known
+   */
+  visibleKeys(db?: number): ((key: ByteString) => boolean) | undefined {
+    if (this.runsEverything) return undefined;
+    const selectors = this.selectors.filter(({ databases }) =>
+      db === undefined || (databases?.includes(db) ?? true)
+    );
+    if (selectors.some(({ isAllKeys }) => isAllKeys)) return undefined;
+    const patterns = selectors.flatMap(({ keyPatterns }) => keyPatterns);
+    return (key) => patterns.some((pattern) => pattern.matches(key));
   }
 
   /** Whether it has kept what earlier `readablePatterns` allowed under these prefixes. */

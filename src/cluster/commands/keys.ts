@@ -128,5 +128,10 @@ function getkeysinslotHandler(call: Call, { keys }: ClusterNode): void {
     call.reply.error("ERR Invalid slot or number of keys");
     return;
   }
-  call.reply.texts(keys.names(call.db, Number(slot), Number(limit)));
+  const isVisible = call.client.user.visibleKeys(call.db);
+  const names = isVisible === undefined
+    ? keys.names(call.db, Number(slot), Number(limit))
+    : keys.names(call.db, Number(slot), keys.count(call.db, Number(slot)))
+      .filter(isVisible).slice(0, Number(limit));
+  call.reply.texts(names);
 }

@@ -13,6 +13,7 @@ import {
   token,
 } from "../../framework/spec.ts";
 import { NOTHING } from "../../framework/translation.ts";
+import { FORBIDDEN_KEY } from "./scan.ts";
 
 const blessClear: CommandSpec = {
   name: "clear",
@@ -168,6 +169,9 @@ function blessScanHandler(call: Call): void {
   }
   const count = countOrReply(call);
   if (count === undefined) return;
+  if (call.client.user.visibleKeys(db) !== undefined) {
+    return reply.error(FORBIDDEN_KEY);
+  }
   const next = x.blessedScan(db, cursor, count) >>> 0;
   // A name left out would break the promise of a complete scan.
   if (x.emittedWasLost() !== 0) throw new OutOfMemory();

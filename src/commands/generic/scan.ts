@@ -1,5 +1,6 @@
 /** Enumerating the key space. */
 
+import { type ByteString, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { SCAN_NEW, SCAN_SHOWN, SCAN_SLOT, SLOT_COUNT } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
@@ -88,6 +89,9 @@ export const randomkey: CommandSpec = {
   handler: randomkeyHandler,
 };
 
+/** For a command that cannot leave out the keys that its user may not see. */
+export const FORBIDDEN_KEY = "NOPERM No permissions to access a key";
+
 /** Arguments of scanFilter: "any type", and a number that is no type. */
 const ANY_TYPE = -1;
 const ANY_SLOT = -1;
@@ -107,7 +111,10 @@ const YIELDING_KEYS_MIN = 10_000;
 const FRUITLESS_STEPS_MAX = 100;
 const FRUITLESS_KEYS_MAX = 1000;
 
-/** Keys past their time that RANDOMKEY puts up with while they may not be removed. */
+/** KEYS looks at so many keys at once for a user who may see only some. */
+const KEYS_PER_STEP = 1000;
+
+/** RANDOMKEY puts up with so many keys that are expired and may not be removed, or forbidden. */
 const RANDOM_TRIES_MAX = 100;
 
 /** By its name in any case, given in lower case. */
@@ -225,7 +232,18 @@ interface Found extends Step {
   readonly names: readonly Uint8Array[];
 }
 
-/** Goes on with a scan from a cursor until about so many keys have been looked at. */
+/** The names of the first keys that a step has emitted. */
+function emittedNames({ core, x }: Call, count: number): ByteString[] {
+  return Array.from({ length: count }, (_, index) => {
+    const entry = x.emittedAt(index);
+    return core.text(x.entryKey(entry), x.entryKeyLength(entry));
+  });
+}
+
+/**
+ * Goes on with a scan from a cursor until about so many keys have been looked at. It leaves
+ * out the keys that the user may not see.
+ */
 export function stepThrough(
   call: Call,
   cursor: number,
@@ -233,11 +251,19 @@ export function stepThrough(
   filter: KeyFilter,
 ): Found {
   const { engine } = call.services;
+  let found: Found;
   if (engine.evictsToDisk) {
-    return stepWithStore(call, engine, cursor, count, filter);
+    found = stepWithStore(call, engine, cursor, count, filter);
+  } else {
+    const { next, looked, kept } = stepInMemory(call, cursor, count, filter, 0);
+    found = { next, looked, kept, names: [] };
   }
-  const { next, looked, kept } = stepInMemory(call, cursor, count, filter, 0);
-  return { next, looked, kept, names: [] };
+  const isVisible = call.client.user.visibleKeys(call.db);
+  if (isVisible === undefined) return found;
+  const names = emittedNames(call, found.kept).concat(
+    found.names.map(fromBytes),
+  );
+  return { ...found, kept: 0, names: names.filter(isVisible).map(toBytes) };
 }
 
 /**
@@ -287,8 +313,6 @@ function replyKeys(call: Call): void {
   const mark = reply.deferred();
   const patternPtr = call.argPtr(1);
   const patternLength = call.argLength(1);
-  let found = call.x.keysReply(db, patternPtr, patternLength);
-  if (found < 0) throw new OutOfMemory();
   // As in Redis, only the lone star matches the empty name.
   const filter = {
     patternPtr,
@@ -296,11 +320,37 @@ function replyKeys(call: Call): void {
     type: ANY_TYPE,
     slot: slotOfPattern(call, 1),
   };
+  const isVisible = call.client.user.visibleKeys(db);
+  let found = isVisible === undefined
+    ? call.x.keysReply(db, patternPtr, patternLength)
+    : replyVisibleKeys(call, filter, isVisible);
+  if (found < 0) throw new OutOfMemory();
   engine.stored.eachCold(db, filter, (name) => {
+    if (isVisible?.(fromBytes(name)) === false) return;
     reply.bytes(name);
     found++;
   });
   reply.deferredArray(mark, found);
+}
+
+/** Replies with the keys in memory that pass both tests, and returns their number. */
+function replyVisibleKeys(
+  call: Call,
+  filter: KeyFilter,
+  isVisible: (key: ByteString) => boolean,
+): number {
+  // A scan repeats keys if their table shrinks, which expiry can cause.
+  const seen = new Set<ByteString>();
+  let cursor = 0;
+  do {
+    const step = stepInMemory(call, cursor, KEYS_PER_STEP, filter, 0);
+    for (const name of emittedNames(call, step.kept)) {
+      if (isVisible(name)) seen.add(name);
+    }
+    cursor = step.next;
+  } while (cursor !== 0);
+  for (const name of seen) call.reply.text(name);
+  return seen.size;
 }
 
 /** A random entry that is not past its time; 0 if there is none. */
@@ -324,16 +374,24 @@ function randomColdKey(call: Call): Uint8Array | undefined {
     : undefined;
 }
 
-function randomkeyHandler(call: Call): void {
+function randomName(call: Call): ByteString | undefined {
   const cold = randomColdKey(call);
-  if (cold !== undefined) {
-    call.reply.bytes(cold);
-    return;
-  }
+  if (cold !== undefined) return fromBytes(cold);
+  const { core, x } = call;
   const entry = randomEntry(call);
-  if (entry === 0) {
-    call.reply.null();
-    return;
+  return entry === 0
+    ? undefined
+    : core.text(x.entryKey(entry), x.entryKeyLength(entry));
+}
+
+function randomkeyHandler(call: Call): void {
+  const { client, db, reply } = call;
+  const isVisible = client.user.visibleKeys(db);
+  for (let tries = 0; tries < RANDOM_TRIES_MAX; tries++) {
+    const name = randomName(call);
+    if (name === undefined) return reply.null();
+    if (isVisible?.(name) ?? true) return reply.text(name);
   }
-  call.reply.bulk(call.x.entryKey(entry), call.x.entryKeyLength(entry));
+  // A null would claim that the user has no key.
+  reply.error(FORBIDDEN_KEY);
 }

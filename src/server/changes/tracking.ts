@@ -538,11 +538,15 @@ export class Tracking implements TrackingControl, KeyListener {
         ? !this.relay?.hearsMaster(client)
         : this.relay!.covers(client);
       if (!isTold) continue;
-      if (!client.tracking?.isNoLoop) {
+      const isNoLoop = client.tracking?.isNoLoop;
+      const isVisible = client.user.visibleKeys();
+      if (!isNoLoop && isVisible === undefined) {
         this.#send(client, all);
         continue;
       }
-      const others = changes.filter(([, author]) => author !== client);
+      const others = changes.filter(([key, author]) =>
+        !(isNoLoop && author === client) && (isVisible?.(key) ?? true)
+      );
       if (others.length === changes.length) this.#send(client, all);
       else if (others.length > 0) {
         this.#send(client, keyArray(others.map(([key]) => key)));

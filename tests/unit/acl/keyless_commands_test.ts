@@ -54,7 +54,7 @@ const OTHERS = list(`
   ts.mrevrange - + FILTER k=v, ts.queryindex k=v, ts.querylabels VALUES l
   ts._shard SCOPE ts.mget WITHLABELS FILTER k=v, ts._labels SCOPE VALUES l
   ft.dictadd b:1 x, _ft.dictadd b:1 y, ft.dictdump b:1, ft.dictdel b:1 x, _ft.dictdel b:1 y
-  keys *, scan 0, clusterscan 0, randomkey, dbsize, bless scan 0 NO-EVICT, info everything
+  keys *, scan 0 COUNT 99, clusterscan 0, randomkey, dbsize, bless scan 0 NO-EVICT, info everything
   unlinkmatch b:*
   asking, auth u x, hello, echo b:1, lolwut, ping, quit, readonly, readwrite, reset
   select 0, time, multi, exec, discard, unwatch, wait 0 1, waitaof 0 0 1
@@ -64,7 +64,7 @@ const OTHERS = list(`
   client caching yes, client capa redirect, client getname, client getredir, client id
   client import-source on, client info, client no-touch on, client reply on
   client setinfo lib-name x, client setname x, client tracking on bcast, client trackinginfo
-  cluster countkeysinslot 0, cluster getkeysinslot 0 9, cluster info, cluster keyslot b:1
+  cluster countkeysinslot 0, cluster getkeysinslot 15495 9, cluster info, cluster keyslot b:1
   cluster links, cluster members, cluster myid, cluster myshardid, cluster nodes
   cluster shards, cluster slot-stats orderby key-count, cluster slots, cluster scanstep 0
   command, command count, command docs get, command info get, command list
@@ -117,6 +117,7 @@ async function fill(server: SimulatedServer) {
     FT.CREATE foreign PREFIX 1 b: ${SCHEMA}, FT.SYNUPDATE foreign 1 canary bird
     FT.ALIASADD shared-alias shared, FT.ALIASADD foreign-alias foreign
     HSET a:{a} t hello g hello v aaaa, HSET b:{a} t canary g canary v aaaa
+    SET b:{a}canary v, BLESS SET b:{a}canary NO-EVICT
     HSET b:{a}bad n canary, TS.ADD b:{a}ts 1 7654321 LABELS k v l canary
     ACL SETUSER u on nopass ~a:* &* +@all -@admin
   `)

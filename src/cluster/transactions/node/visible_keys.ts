@@ -1,0 +1,37 @@
+/** Participants run statements with all permissions, so the coordinator filters the names of keys. */
+
+import type { User } from "../../../acl/mod.ts";
+import { FORBIDDEN_KEY } from "../../../commands/generic/scan.ts";
+import type { Statement } from "../statement.ts";
+import {
+  bulkOf,
+  elementEnd,
+  elementsOf,
+  errorReply,
+  isError,
+} from "../statements/resp.ts";
+
+const LISTING = ["keys", "scan", "randomkey"];
+
+/** A statement's reply without the keys that a user may not see. */
+export function visibleReply(
+  user: User,
+  { db, name }: Statement,
+  reply: string,
+): string {
+  const isVisible = LISTING.includes(name) ? user.visibleKeys(db) : undefined;
+  if (isVisible === undefined || isError(reply)) return reply;
+  if (name === "randomkey") {
+    const key = bulkOf(reply);
+    return key === undefined || isVisible(key)
+      ? reply
+      : errorReply(FORBIDDEN_KEY);
+  }
+  const filtered = (array: string): string => {
+    const kept = elementsOf(array).filter((one) => isVisible(bulkOf(one)!));
+    return `*${kept.length}\r\n${kept.join("")}`;
+  };
+  if (name === "keys") return filtered(reply);
+  const cursorEnd = elementEnd(reply, reply.indexOf("\n") + 1);
+  return reply.slice(0, cursorEnd) + filtered(reply.slice(cursorEnd));
+}
