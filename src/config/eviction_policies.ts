@@ -24,7 +24,9 @@ export function parseDatabasePolicies(
   args: readonly string[],
   earlier: DatabasePolicies,
 ): Parsed<DatabasePolicies> {
-  const words = args.flatMap((arg) => lowerCase(arg).match(/\S+/g) ?? []);
+  const words = args.flatMap((arg) =>
+    lowerCase(arg).match(/[^ \t-\r]+/g) ?? []
+  );
   const policies = new Map<number, string>();
   for (const word of words) {
     const [, digits, policy] = /^(\d{1,10})=(.*)$/.exec(word) ?? [];

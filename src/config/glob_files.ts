@@ -1,5 +1,5 @@
 import type { Files } from "../base/interfaces.ts";
-import { toText } from "../base/byte_string.ts";
+import type { Text } from "../base/byte_string.ts";
 import { isWindowsPath } from "../base/path.ts";
 
 /** True if a path is a pattern for {@linkcode globFiles}. */
@@ -36,11 +36,11 @@ function componentPattern(component: string): RegExp {
  * by the corresponding component of the pattern. Directories that cannot be
  * read match nothing.
  */
-export function globFiles(files: Files, pattern: string): string[] {
+export function globFiles(files: Files, pattern: Text): string[] {
   // On Windows, a backslash separates names instead of escaping a character.
   const text = isWindowsPath(files.currentDirectory())
-    ? toText(pattern).replaceAll("\\", "/")
-    : toText(pattern);
+    ? pattern.replaceAll("\\", "/")
+    : pattern;
   const components = text.split("/").filter((c) => c !== "");
   let paths = [text.startsWith("/") ? "/" : ""];
   for (const component of components) {

@@ -1,7 +1,12 @@
 import { fileErrorText } from "../base/file_error.ts";
 import { didYouMean } from "../base/suggestion.ts";
 import { REDIS_VERSION } from "../base/version.ts";
-import { fromText, lowerCase, toText } from "../base/byte_string.ts";
+import {
+  decodeText,
+  fromText,
+  lowerCase,
+  toText,
+} from "../base/byte_string.ts";
 import { bundledModuleLine, isBundledModuleOption } from "./bundled_modules.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
@@ -122,7 +127,11 @@ export class Loader {
 
   #readFiles(path: string): string {
     const { files } = this.#config.environment;
-    const paths = isGlob(path) ? globFiles(files, path) : [toText(path)];
+    const text = decodeText(path);
+    if (text === undefined) {
+      throw fatal(`The path '${path}' is not valid UTF-8`);
+    }
+    const paths = isGlob(text) ? globFiles(files, text) : [text];
     return paths.map((one) => {
       try {
         return decodeTextFile(files.readFile(one));

@@ -6,7 +6,7 @@ function checkOrigins(text: string): string | null {
   const isValid = (origin: string): boolean =>
     origin === "*" || /^[a-z][\w+.-]*:\/\/[^/*?#@,]+$/i.test(origin) &&
       !/^(http:.*:80|https:.*:443)$/i.test(origin);
-  return text.split(/\s+/).filter(Boolean).every(isValid)
+  return text.split(/[ \t-\r]+/).filter(Boolean).every(isValid)
     ? null
     : "an origin is * or scheme://host[:port], without a path or a default port";
 }

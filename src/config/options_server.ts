@@ -1,3 +1,4 @@
+import { trimAscii } from "../base/byte_string.ts";
 import { LOG_THRESHOLDS } from "./log_levels.ts";
 import { INT_MAX, INT_MIN, LONG_MAX } from "./numbers.ts";
 import { bool, flags, number, oneOf, string } from "./option_types.ts";
@@ -45,7 +46,7 @@ function checkProcTitleTemplate(template: string): string | null {
       return "";
     },
   );
-  if (rest.trim() !== "") isEmpty = false;
+  if (trimAscii(rest) !== "") isEmpty = false;
   return isEmpty || rest.includes("{")
     ? "template format is invalid or contains unknown variables"
     : null;

@@ -1,4 +1,9 @@
-import { fromText, lowerCase, toText, untilNul } from "../base/byte_string.ts";
+import {
+  decodeText,
+  fromText,
+  lowerCase,
+  untilNul,
+} from "../base/byte_string.ts";
 import type { OutputLimit } from "../base/output_limit.ts";
 import {
   formatKeyspaceEvents,
@@ -221,7 +226,9 @@ export const SPECIAL_OPTIONS = [
     default: (): string => ".",
     parse: (args, context) => {
       if (args.length !== 1) return WRONG_COUNT;
-      const error = context.changeDirectory(toText(untilNul(args[0])));
+      const path = decodeText(untilNul(args[0]));
+      if (path === undefined) return { error: "the path is not valid UTF-8" };
+      const error = context.changeDirectory(path);
       return error ? { error } : { value: context.currentDirectory() };
     },
     format: fromText,

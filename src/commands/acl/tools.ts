@@ -67,7 +67,7 @@ function aclCatHandler(call: Call): void {
   const { categoryBits } = call.services.table;
   if (call.argc === 2) return call.reply.texts([...categoryBits.keys()]);
   const name = call.argPrinted(2);
-  const bit = categoryBits.get(name.toLowerCase());
+  const bit = categoryBits.get(lowerCase(name));
   if (bit === undefined) {
     call.reply.error(`ERR Unknown category '${name.slice(0, 128)}'`);
     return;

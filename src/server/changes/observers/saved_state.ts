@@ -6,6 +6,7 @@
  *   for each observer: u32 length, identity in UTF-8, u64 length (in format 1, u32), state
  */
 
+import { decodeText } from "../../../base/byte_string.ts";
 import {
   joinPieces,
   type LazyPieces,
@@ -52,7 +53,9 @@ export function* decodeState(
     const state = reader.takeLazily(length);
     if (identity === undefined || state === undefined) return;
     if (left === 1 && length !== reader.remainingBytes) return;
-    yield [new TextDecoder().decode(identity), state];
+    const text = decodeText(identity);
+    if (text === undefined) return;
+    yield [text, state];
     state.release();
   }
 }
