@@ -53,7 +53,7 @@ services:
   aikv: &server
     image: aikv
     build: .
-    command: [aikv-server, --appendonly, "yes"]
+    command: [aikv-server, --appendonly, "yes", --protected-mode, "no"]
     ports: ["127.0.0.1:6379:6379"]
     volumes: ["data:/data"]
     restart: unless-stopped
@@ -69,7 +69,7 @@ services:
   replica:
     <<: *server
     profiles: [replica]
-    command: [aikv-server, --appendonly, "yes", --replicaof, aikv, "6379"]
+    command: aikv-server --appendonly yes --protected-mode no --replicaof aikv 6379
     ports: ["127.0.0.1:6380:6379"]
     volumes: ["replica:/data"]
     depends_on: [aikv]
@@ -145,6 +145,7 @@ configs:
     content: |
       # aikv: generated
       appendonly yes
+      protected-mode no
       requirepass "${AIKV_PASSWORD:-}"
       masterauth "${AIKV_PASSWORD:-}"
       metrics-port 9121

@@ -38,30 +38,9 @@ fi
 if [ "$has_data" = yes ] && [ "$(umask)" = 0022 ]; then umask 0077; fi
 
 if [ "$is_server" = yes ]; then
-  # In a container, only published ports can be reached, and clients there are
-  # never local. So protected mode is off, as in the images of Redis and Valkey,
-  # unless the arguments or the configuration file say something else.
-  server=$1
-  shift
-  file=
-  case ${1-} in
-    '' | -*) ;;
-    *) file=$1 && shift ;;
-  esac
-  case ${1-} in
-    # Questions, and the configuration from standard input, have to come first.
-    - | -[!-]* | --version | --help | --check-system | --test-memory) ;;
-    *)
-      if [ -z "$file" ] ||
-        ! grep -Eiqs '^[[:space:]]*(protected-mode|include)' "$file"; then
-        # The last word counts, and that is the user's.
-        set -- --protected-mode no "$@"
-      fi
-      ;;
-  esac
   # Words that Valkey's image appends, too.
   # shellcheck disable=SC2086
-  set -- "$server" ${file:+"$file"} "$@" ${VALKEY_EXTRA_FLAGS-}
+  set -- "$@" ${VALKEY_EXTRA_FLAGS-}
 fi
 
 exec "$@"

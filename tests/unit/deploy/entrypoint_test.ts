@@ -76,7 +76,7 @@ const GIVES_DATA =
 Deno.test("root gives /data to the server, which runs as an ordinary user", async () => {
   assert.deepEqual((await start(["aikv-server", "--port", "7000"])).lines, [
     GIVES_DATA,
-    "999 [aikv-server] [--protected-mode] [no] [--port] [7000]",
+    "999 [aikv-server] [--port] [7000]",
     "0077",
   ]);
 });
@@ -85,31 +85,22 @@ Deno.test("options, a configuration file or nothing at all are the server's argu
   const user = { PLAYED_USER: "1000" };
   const first = async (args: string[], files?: Record<string, string>) =>
     (await start(args, user, files)).lines[0];
-  assert.equal(await first([]), "1000 [aikv-server] [--protected-mode] [no]");
+  assert.equal(await first([]), "1000 [aikv-server]");
   assert.equal(
     await first(["--save", "", "--requirepass", "a b"]),
-    "1000 [aikv-server] [--protected-mode] [no] [--save] [] [--requirepass] [a b]",
+    "1000 [aikv-server] [--save] [] [--requirepass] [a b]",
   );
   assert.equal(
     await first(["some.conf", "--port", "1"], { "some.conf": "port 2\n" }),
-    "1000 [aikv-server] [some.conf] [--protected-mode] [no] [--port] [1]",
+    "1000 [aikv-server] [some.conf] [--port] [1]",
   );
 });
 
 Deno.test("the names of other images' servers work", async () => {
   assert.equal(
     (await start(["redis-server", "--appendonly", "yes"])).lines[1],
-    "999 [redis-server] [--protected-mode] [no] [--appendonly] [yes]",
+    "999 [redis-server] [--appendonly] [yes]",
   );
-});
-
-Deno.test("a file that decides on protected mode is obeyed", async () => {
-  for (const line of ["protected-mode yes", " Include more.conf"]) {
-    const { lines } = await start(["x.conf"], { PLAYED_USER: "1" }, {
-      "x.conf": `port 1\n${line}\n`,
-    });
-    assert.equal(lines[0], "1 [aikv-server] [x.conf]", line);
-  }
 });
 
 Deno.test("questions, and a configuration from standard input, stay first", async () => {
@@ -126,7 +117,7 @@ Deno.test("words of VALKEY_EXTRA_FLAGS come last", async () => {
   });
   assert.equal(
     lines[0],
-    "1 [aikv-server] [--protected-mode] [no] [--port] [1] [--port] [2]",
+    "1 [aikv-server] [--port] [1] [--port] [2]",
   );
 });
 
@@ -142,7 +133,7 @@ Deno.test("other commands run as they are, as who starts them", async () => {
 
 Deno.test("root without the right to change users goes on as root", async () => {
   const { lines } = await start(["aikv-server"], { IS_POWERLESS: "yes" });
-  assert.equal(lines[0], "0 [aikv-server] [--protected-mode] [no]");
+  assert.equal(lines[0], "0 [aikv-server]");
 });
 
 Deno.test("files that nobody can give away do not keep the server from starting", async () => {
@@ -150,5 +141,5 @@ Deno.test("files that nobody can give away do not keep the server from starting"
     FIND_STATUS: "1",
   });
   assert.match(errorText, /cannot be given to the user aikv/);
-  assert.equal(lines[1], "999 [aikv-server] [--protected-mode] [no]");
+  assert.equal(lines[1], "999 [aikv-server]");
 });
