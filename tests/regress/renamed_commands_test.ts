@@ -243,7 +243,7 @@ Deno.test("a restore either works without a command or refuses before it changes
 
 Deno.test("aikv-cluster proves the secret to nodes that have renamed commands", () => {
   const files = new MemoryFiles();
-  const text = 'cluster-secret shared\nrename-command INFO ""';
+  const text = 'cluster-secret known-to-all-nodes\nrename-command INFO ""';
   const settings = readConfiguration(files, text);
   assert.equal(loginOf(files, { directory: "/", settings }).user, NODE_USER);
 });

@@ -23,10 +23,11 @@ export function registerNames(core: Core, table: CommandTable): void {
   for (const entry of table.entries) {
     core.u8[places + entry.id] = placeOf(entry);
   }
+  const renamed = new Set(table.renamed.values());
   for (const entry of table.entries) {
     const { fullName, parent, subcommands } = entry;
     const isContainer = subcommands.length > 0;
-    const isHidden = parent !== undefined || table.renamed.has(fullName);
+    const isHidden = parent !== undefined || renamed.has(entry);
     const kernel = core.kernels.get(fullName) ?? KERNEL_NONE;
     const flags = isHidden ? HIDDEN : isContainer ? CONTAINER : 0;
     const ptr = core.putText(fullName);

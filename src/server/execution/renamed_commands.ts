@@ -13,7 +13,11 @@ import {
   type CommandTable,
   FLAG_BITS,
 } from "../../framework/entries.ts";
-import type { Access } from "./access.ts";
+
+/** Knows the password that the nodes of a cluster derive from their secret. */
+interface NodeLogins {
+  unlistedUser(name: string, password: string): User | undefined;
+}
 
 /** A longer argument is no name of a subcommand, and no password of a node. */
 const WORD_BYTES_MAX = 256;
@@ -22,13 +26,13 @@ const WORD_BYTES_MAX = 256;
 export class RenamedCommands {
   readonly #core: Core;
   readonly #table: CommandTable;
-  readonly #access: Access;
+  readonly #access: NodeLogins;
   /** The addresses of the renamed commands' own names in the core. */
   readonly #addresses = new Map<CommandEntry, number>();
   readonly #exempted = new WeakSet<Client | User>();
   readonly #nameBytesMax: number;
 
-  constructor(core: Core, table: CommandTable, access: Access) {
+  constructor(core: Core, table: CommandTable, access: NodeLogins) {
     this.#core = core;
     this.#table = table;
     this.#access = access;
@@ -67,11 +71,14 @@ export class RenamedCommands {
    * way to a disabled command that is never an effect, such as `CONFIG`.
    */
   forStream(): number {
-    return this.#find(mayBeEffect);
+    // REPLCONF carries the ledger's records and translated effects.
+    const replconf = this.#table.byAnyName("replconf");
+    return this.#find((entry) => entry === replconf || mayBeEffect(entry));
   }
 
-  #isLoginOfNode({ fullName }: CommandEntry): boolean {
-    return fullName === "auth" && this.#core.x.frameCount() === 3 &&
+  #isLoginOfNode({ flagBits }: CommandEntry): boolean {
+    return (flagBits & FLAG_BITS.no_auth) !== 0 &&
+      this.#core.x.frameCount() === 3 &&
       this.#access.unlistedUser(this.#word(1), this.#word(2)) !== undefined;
   }
 
@@ -104,7 +111,7 @@ export class RenamedCommands {
   }
 }
 
-function mayBeEffect({ flagBits, fullName }: CommandEntry): boolean {
-  return (flagBits & FLAG_BITS.admin) === 0 || fullName === "replconf" ||
+function mayBeEffect({ flagBits }: CommandEntry): boolean {
+  return (flagBits & FLAG_BITS.admin) === 0 ||
     (flagBits & (FLAG_BITS.write | FLAG_BITS.may_replicate)) !== 0;
 }
