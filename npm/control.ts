@@ -3,6 +3,7 @@
  * that neither passwords nor users' rights are in their way.
  */
 
+import { toText } from "../src/base/byte_string.ts";
 import { isError, lineOf } from "../src/base/resp/replies.ts";
 import type { Server } from "../src/server/server.ts";
 import { type MessageEnd, type Order, STOP } from "./messages.ts";
@@ -35,7 +36,8 @@ function run(
   return new Promise<string | undefined>((resolve) =>
     local.post([args], {
       repliesLeft: 1,
-      onReply: (reply) => resolve(isError(reply) ? lineOf(reply) : undefined),
+      onReply: (reply) =>
+        resolve(isError(reply) ? toText(lineOf(reply)) : undefined),
       onLost: () => resolve("the server takes no commands"),
     })
   ).finally(() => local.close());

@@ -1,6 +1,6 @@
 /** Where the keys are among the arguments of a call: what follows from key specs, purely. */
 
-import { lowerCase, untilNul } from "../base/byte_string.ts";
+import { fromBytes, lowerCase, untilNul } from "../base/byte_string.ts";
 import type {
   ArgumentView,
   CommandMetadata,
@@ -203,15 +203,13 @@ function isArgumentView(
   return !Array.isArray(args);
 }
 
-const decoder = new TextDecoder();
-
-/** Lets arguments held as strings or bytes be searched for keys. Not for hot paths: it decodes. */
+/** Lets arguments held as byte strings or bytes be searched for keys. Not for hot paths: it copies. */
 export function viewArguments(
   args: readonly (string | Uint8Array)[],
 ): ArgumentView {
   const textAt = (index: number): string => {
     const arg = args[index];
-    return typeof arg === "string" ? arg : decoder.decode(arg);
+    return typeof arg === "string" ? arg : fromBytes(arg);
   };
   return {
     length: args.length,

@@ -1,5 +1,6 @@
 /** One thread for sockets, as the server sees it. */
 
+import { decodeText } from "../base/byte_string.ts";
 import type { Stream } from "../base/interfaces.ts";
 import {
   CLOSED,
@@ -30,8 +31,6 @@ interface Told {
   readonly kind: number;
   readonly connection: number;
 }
-
-const decoder = new TextDecoder();
 
 /** See the top of the file. */
 export class ThreadPort implements StreamHost {
@@ -96,7 +95,7 @@ export class ThreadPort implements StreamHost {
   #open(connection: number): void {
     const { bytes, start, length } = this.side.reader;
     // Decoders take no shared memory.
-    const text = decoder.decode(bytes.slice(start, start + length));
+    const text = decodeText(bytes.slice(start, start + length))!;
     const { listener, ...facts } = JSON.parse(text);
     const stream = new ThreadStream(this, connection, facts);
     this.#streams[connection] = stream;

@@ -1,14 +1,27 @@
 /** Prometheus's text format. */
 
-import { toText } from "../base/byte_string.ts";
+import { type ByteString, decodeText, toText } from "../base/byte_string.ts";
+import { percentEncoded } from "../base/percent_encoding.ts";
 
 /** Types of metrics. */
 export type MetricType = "counter" | "gauge" | "histogram" | "summary";
 
 /** `name="value",…` of names that are fixed and values that are byte strings. */
-export function labels(values: Readonly<Record<string, string>>): string {
+export function labels(
+  values: Readonly<Record<string, ByteString>>,
+): ByteString {
   return Object.entries(values)
-    .map(([name, value]) => `${name}="${escape(value)}"`).join(",");
+    .map(([name, value]) => `${name}="${escape(asUtf8(value))}"`).join(",");
+}
+
+/**
+ * The format is UTF-8, so other values are percent-encoded. So are those that look
+ * encoded, because two series must not get the same labels.
+ */
+function asUtf8(value: ByteString): ByteString {
+  const isPlain = decodeText(value) !== undefined &&
+    !/%(25|[89A-F][\dA-F])/.test(value);
+  return isPlain ? value : percentEncoded(value, /[%\x80-\xff]/g);
 }
 
 function escape(value: string): string {
@@ -61,7 +74,6 @@ export class MetricsText {
   }
 
   toString(): string {
-    // Labels may hold any bytes, but the format is UTF-8.
     return toText(this.#text);
   }
 }

@@ -213,7 +213,7 @@ function debugHandler(call: Call): void {
 
 /** A switch: C's `atoi` of an argument is not 0. */
 function flagAt(call: Call, index: number): boolean {
-  const [digits] = /^\s*[+-]?\d+/.exec(call.argText(index)) ?? ["0"];
+  const [digits] = /^[ \t-\r]*[+-]?\d+/.exec(call.argText(index)) ?? ["0"];
   return Number(digits) !== 0;
 }
 

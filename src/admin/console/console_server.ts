@@ -106,7 +106,7 @@ export class ConsoleServer {
   answer(request: Request): Response {
     const { clients, config } = this.#server;
     const path = new URL(request.url).pathname;
-    const names = config.values.consoleHosts.split(/\s+/);
+    const names = config.values.consoleHosts.split(/[ \t-\r]+/);
     const isSocket = path === SOCKET_PATH;
     const refusal = (isSocket ? socketRefusal : pageRefusal)(request, names);
     if (refusal !== undefined) return plain(403, refusal);

@@ -1,5 +1,6 @@
 /** `metrics-port`: figures of the server for Prometheus, and whether it is well. */
 
+import { lowerCase } from "../../base/byte_string.ts";
 import type { HttpServers } from "../../base/interfaces.ts";
 import type { Server } from "../../server/server.ts";
 import { HttpPort } from "../../http/http_port.ts";
@@ -64,7 +65,7 @@ export class MetricsPort {
 
   #respond(request: Request): Response {
     const { config, log: { server: log } } = this.#server;
-    const hosts = config.values.metricsHosts.toLowerCase().split(/\s+/);
+    const hosts = lowerCase(config.values.metricsHosts).split(/[ \t-\r]+/);
     try {
       return respond(request, hosts, this.#pages);
     } catch (error) {

@@ -3,7 +3,12 @@
  * so a scrape costs the same however many others there are.
  */
 
-import { fromBytes } from "../../base/byte_string.ts";
+import {
+  type ByteString,
+  fromBytes,
+  trimAscii,
+} from "../../base/byte_string.ts";
+import { percentDecoded } from "../../base/percent_encoding.ts";
 import { elementsOf } from "../../base/resp/replies.ts";
 import type { Services } from "../../framework/services.ts";
 import { groupsReply } from "../../types/stream/commands/groups_reply.ts";
@@ -12,7 +17,7 @@ import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 /** A stream that somebody wants to know about. */
 interface NamedStream {
   readonly db: number;
-  readonly key: string;
+  readonly key: ByteString;
 }
 
 /** A group's fields of XINFO GROUPS, and the labels of its metrics. */
@@ -25,24 +30,16 @@ interface Group {
  * Streams as redis_exporter is told of them: `jobs,db1=mails`, with `%2C` for a comma.
  * Each comes once, since Prometheus refuses metrics that come twice.
  */
-export function namedStreams(text: string): NamedStream[] {
+export function namedStreams(text: ByteString): NamedStream[] {
   const streams = new Map<string, NamedStream>();
-  for (const part of text.split(",").map((part) => part.trim())) {
-    const [, db = "0", name = part] = /^(?:db)?(\d+)=(.+)$/.exec(part) ?? [];
-    const key = unescaped(name);
+  for (const part of text.split(",").map(trimAscii)) {
+    const [, db = "0", name = part] = /^(?:db)?(\d+)=(.+)$/s.exec(part) ?? [];
+    const key = percentDecoded(name);
     if (key !== "") {
       streams.set(`${Number(db)}=${key}`, { db: Number(db), key });
     }
   }
   return [...streams.values()];
-}
-
-/** `%` and two digits are a byte. */
-function unescaped(name: string): string {
-  return name.replace(
-    /%([\da-f]{2})/gi,
-    (_, code) => String.fromCharCode(parseInt(code, 16)),
-  );
 }
 
 /** Adds those of all groups of the streams that are named. */

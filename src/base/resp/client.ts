@@ -7,22 +7,22 @@
  * tell any more which reply belongs to which command.
  */
 
-import { fromBytes } from "../byte_string.ts";
+import { type ByteString, fromBytes } from "../byte_string.ts";
 import type { Stream } from "../interfaces.ts";
 import { commandPieces, LF, type RespArgument } from "./encoder.ts";
 
 /** Error reply: its text with the code, such as `NOAUTH Authentication required.` */
 export class RespError {
-  readonly text: string;
+  readonly text: ByteString;
 
-  constructor(text: string) {
+  constructor(text: ByteString) {
     this.text = text;
   }
 }
 
-/** A reply: a simple string (bytes as a string), an integer, a bulk string, null, an error, an array. */
+/** A reply: a simple string, an integer, a bulk string, null, an error, an array. */
 export type RespReply =
-  | string
+  | ByteString
   | bigint
   | Uint8Array
   | null
@@ -126,7 +126,7 @@ export class RespClient {
     return unread;
   }
 
-  async #reply(line: string, depth: number): Promise<RespReply> {
+  async #reply(line: ByteString, depth: number): Promise<RespReply> {
     const text = line.slice(1);
     switch (line[0]) {
       case "+":
@@ -175,8 +175,8 @@ export class RespClient {
     return bytes;
   }
 
-  /** The next line as a byte string, without its end. */
-  async #line(): Promise<string> {
+  /** The next line, without its end. */
+  async #line(): Promise<ByteString> {
     for (let from = this.#inputStart;;) {
       const end = this.#input.subarray(0, this.#inputEnd).indexOf(
         LF,

@@ -1,6 +1,6 @@
 /** Encodes commands as RESP arrays of bulk strings, also called frames. */
 
-import { toBytes } from "../byte_string.ts";
+import { type ByteString, toBytes } from "../byte_string.ts";
 import { lengthOf, type Pieces } from "../pieces.ts";
 
 /** Bytes of `*` or `$`, the longest length, and the end of the line. */
@@ -14,8 +14,8 @@ export const CR = 0x0d;
 export const LF = 0x0a;
 export const LINE_END_BYTES = 2;
 
-/** Part of a message: a byte string, or bytes. */
-export type Part = string | Uint8Array;
+/** Part of a message. */
+export type Part = ByteString | Uint8Array;
 
 /** Room that is enough for a message. */
 export function frameBytesMax(parts: readonly Part[]): number {
@@ -91,7 +91,7 @@ export function frameOf(parts: readonly Part[]): Uint8Array<ArrayBuffer> {
 }
 
 /** An argument of a command: a byte string, a number, or bytes that are not copied. */
-export type RespArgument = string | number | bigint | Uint8Array | Pieces;
+export type RespArgument = ByteString | number | bigint | Uint8Array | Pieces;
 
 /** A command in pieces, among which are the bytes of its arguments themselves. */
 export function commandPieces(args: readonly RespArgument[]): Uint8Array[] {

@@ -4,7 +4,7 @@
  * them, in which lengths are always known in advance.
  */
 
-import { fromBytes, toText } from "../byte_string.ts";
+import { type ByteString, fromBytes } from "../byte_string.ts";
 import { BULK, CR, LF, LINE_END_BYTES, ZERO } from "./encoder.ts";
 
 const MINUS = 0x2d;
@@ -170,9 +170,9 @@ export function isError(reply: Uint8Array): boolean {
   return reply[0] === MINUS || reply[0] === BULK_ERROR;
 }
 
-/** The text of an error, a simple string or a number. */
-export function lineOf(reply: Uint8Array): string {
-  return toText(fromBytes(reply.subarray(1, -LINE_END_BYTES)));
+/** The contents of an error, a simple string or a number. */
+export function lineOf(reply: Uint8Array): ByteString {
+  return fromBytes(reply.subarray(1, -LINE_END_BYTES));
 }
 
 /** The contents of a bulk string; undefined if it is null, or another kind of reply. */

@@ -1,7 +1,6 @@
 /** Times, names and progress as people read them. */
 
-import { textOf } from "../common/server.ts";
-import { megabytes } from "../common/words.ts";
+import { megabytes, quoted } from "../common/words.ts";
 
 const BAR_COLUMNS = 24;
 const KEY_BYTES_SHOWN = 200;
@@ -31,7 +30,7 @@ export function shardText(shard: string): string {
 /** A key in quotes, with its control characters escaped. */
 export function keyText(name: Uint8Array): string {
   const rest = name.length > KEY_BYTES_SHOWN ? "..." : "";
-  return JSON.stringify(textOf(name.subarray(0, KEY_BYTES_SHOWN))) + rest;
+  return quoted(name.subarray(0, KEY_BYTES_SHOWN)) + rest;
 }
 
 /** A progress bar for bytes, or only their number if the total is 0 because it is unknown. */

@@ -1,6 +1,6 @@
 /** `aikv-cluster compare`: has every master compare its keys with its replicas' now. */
 
-import { Info, textOf } from "../common/server.ts";
+import { byteStringOf, Info } from "../common/server.ts";
 import { takeCensus } from "./discovery.ts";
 import { type Finding, ofConsistency, problem } from "./findings.ts";
 import type { AdminParts } from "./parts.ts";
@@ -51,7 +51,7 @@ async function compareShard(
   const server = connections.at(address);
   await server.call("CLUSTER", "COMPARE");
   for (;; await sleep(POLL_MS)) {
-    const info = new Info(textOf(await server.call("INFO", "cluster")));
+    const info = new Info(byteStringOf(await server.call("INFO", "cluster")));
     const state = info.get("cluster_compare_request");
     if (state === "running") {
       const slots = info.get("cluster_compare_pending_slots");

@@ -1,7 +1,6 @@
 /** A cluster that `aikv-cluster start` runs, as the administrative commands see it. */
 
 import { busPortOf } from "../../base/address.ts";
-import { toText } from "../../base/byte_string.ts";
 import { NODE_USER } from "../../cluster/bus/node_login.ts";
 import type { Address } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
@@ -33,9 +32,11 @@ export class LocalCluster {
     // A node that has lost its files may have an outdated password.
     const logins = this.#nodes.map((node) => this.folder.loginOf(node));
     const login = logins.find(({ user }) => user === NODE_USER) ?? logins[0];
-    const [user, password] = [login.user, login.password]
-      .map((bytes) => toText(bytes ?? ""));
-    return { isTls: false, user, password };
+    return {
+      isTls: false,
+      user: login.user ?? "",
+      password: login.password ?? "",
+    };
   }
 
   /** The local node that a line of `CLUSTER NODES` stands for, if it is one. */

@@ -1,5 +1,6 @@
 /** The command line of the commands that administer a running cluster. */
 
+import { fromText } from "../../base/byte_string.ts";
 import { ToolOptions, UsageError, yesOrNo } from "../../base/tool_options.ts";
 import {
   type Address,
@@ -143,6 +144,10 @@ export class Options {
     if (user !== "" && password === "") {
       throw new UsageError("--user requires a password in AIKV_PASSWORD");
     }
-    return { isTls: this.isYes("tls"), user, password };
+    return {
+      isTls: this.isYes("tls"),
+      user: fromText(user),
+      password: fromText(password),
+    };
   }
 }

@@ -1,7 +1,11 @@
 /** The reconciliation loop: survey the nodes, take one step towards the goal, and repeat. */
 
 import type { NodeLine } from "../common/node_lines.ts";
-import { ignoreServerError, ServerError, textsOf } from "../common/server.ts";
+import {
+  byteStringsOf,
+  ignoreServerError,
+  ServerError,
+} from "../common/server.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { anchorOf } from "./layout.ts";
 import { addressOf, AdminError, type AdminParts } from "./parts.ts";
@@ -183,7 +187,7 @@ class Reconciler {
   async #pin(node: Report): Promise<void> {
     const server = this.#parts.connections.at(node.address);
     const reply = await server.call("CONFIG", "GET", FOLLOWS_SLOTS);
-    if (textsOf(reply)[1] === "no") return;
+    if (byteStringsOf(reply)[1] === "no") return;
     this.#pinned.set(node.self.id, node);
     await server.call("CONFIG", "SET", FOLLOWS_SLOTS, "no");
   }

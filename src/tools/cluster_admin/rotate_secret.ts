@@ -8,6 +8,7 @@
  *     3       new
  */
 
+import { type ByteString, fromText } from "../../base/byte_string.ts";
 import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../cluster/options.ts";
 import { readSecrets, STORE_PREFIX } from "../common/secret_file.ts";
 import { recordOf, type Server, ServerError } from "../common/server.ts";
@@ -18,7 +19,7 @@ import { AdminError, type AdminParts } from "./parts.ts";
 /** A node, and its `cluster-secret` at the start. */
 interface Holder {
   readonly server: Server;
-  readonly secret: string;
+  readonly secret: ByteString;
 }
 
 const SECRET = "cluster-secret";
@@ -34,7 +35,7 @@ export async function rotateSecret(
 ): Promise<void> {
   const { files, screen, sleep } = parts;
   const path = options.required("secret-file");
-  const [next] = readSecrets(files, path, SECRET_BYTES_MIN, 1);
+  const [next] = readSecrets(files, path, SECRET_BYTES_MIN, 1).map(fromText);
   const persists = options.isYes("persist", "yes");
   const nodes = await findHolders(parts);
   const others = new Set(nodes.map(({ secret }) => secret));
@@ -107,10 +108,6 @@ async function findHolders(parts: AdminParts): Promise<Holder[]> {
       throw new AdminError(
         `${name} runs a release that cannot change its secret while it runs. Upgrade it first.`,
       );
-    }
-    // Such a secret would be sent back with other bytes.
-    if (values[SECRET].includes("\ufffd")) {
-      throw new AdminError(`The secret of ${name} is not valid UTF-8.`);
     }
     holders.push({ server, secret: values[SECRET] });
   }

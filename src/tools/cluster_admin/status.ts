@@ -1,11 +1,12 @@
 /** `aikv-cluster status`: a table of the nodes, followed by what is wrong and what to do. */
 
+import { toText } from "../../base/byte_string.ts";
 import { rangesText } from "../../base/slot_ranges.ts";
 import type { NodeAccess } from "../local_cluster/host.ts";
 import { statusText, tableOf } from "../local_cluster/status.ts";
 import type { Connections } from "./connections.ts";
 import { type Census, takeCensus } from "./discovery.ts";
-import { ignoreServerError, textsOf } from "../common/server.ts";
+import { byteStringsOf, ignoreServerError } from "../common/server.ts";
 import { diagnose, type Finding, releaseOf, warning } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
 import type { Report } from "./survey.ts";
@@ -71,7 +72,7 @@ async function slowScripts(
   try {
     const server = connections.at(reports[0].address);
     const advice = await server.call("CLUSTER", "HOTPREFIXES", "ADVICE");
-    return textsOf(advice).map((text) => warning(text, ""));
+    return byteStringsOf(advice).map((text) => warning(toText(text), ""));
   } catch (error) {
     ignoreServerError(error);
     return [];

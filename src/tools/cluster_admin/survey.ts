@@ -4,13 +4,13 @@ import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
 import { type Address, addressText } from "../common/address.ts";
 import { type NodeLine, parseNodeLines } from "../common/node_lines.ts";
 import {
+  byteStringOf,
   ifRefused,
   Info,
   recordOf,
   recordsOf,
   type Server,
   ServerError,
-  textOf,
 } from "../common/server.ts";
 import { countOf } from "../local_cluster/shares.ts";
 import type { Connections } from "./connections.ts";
@@ -83,7 +83,7 @@ export async function ask(
   const server = connections.at(address);
   const name = address.name ?? addressText(address);
   try {
-    const info = new Info(textOf(await server.call("INFO")));
+    const info = new Info(byteStringOf(await server.call("INFO")));
     if (!info.isAikv || info.get("cluster_enabled") !== "1") {
       const problem = info.isAikv
         ? `${name} is not a cluster node: start it with --cluster-enabled yes`
@@ -92,8 +92,10 @@ export async function ask(
     }
     // In this order, a migration that has ended is never missing from the slots.
     const migrations = await migrationsOf(server);
-    const lines = parseNodeLines(textOf(await server.call("CLUSTER", "NODES")));
-    const state = textOf(await server.call("CLUSTER", "INFO"));
+    const lines = parseNodeLines(
+      byteStringOf(await server.call("CLUSTER", "NODES")),
+    );
+    const state = byteStringOf(await server.call("CLUSTER", "INFO"));
     const self = lines.find(({ isAsked }) => isAsked)!;
     const directOffset = await directOffsetOf(server, info, self);
     const port = address.port - (address.port === self.port ? directOffset : 0);

@@ -1,7 +1,12 @@
 /** Compares the users of nodes that forward, since any of them gives access to all data. */
 
 import { groupBy } from "../../base/newer_builtins.ts";
-import { ignoreServerError, recordOf, textsOf } from "../common/server.ts";
+import {
+  byteStringsOf,
+  ignoreServerError,
+  recordOf,
+} from "../common/server.ts";
+import { quoted } from "../common/words.ts";
 import type { Connections } from "./connections.ts";
 import { type Finding, warning } from "./findings.ts";
 import type { Report } from "./survey.ts";
@@ -18,7 +23,7 @@ async function usersOf(
   try {
     const values = await server.call("CONFIG", "GET", "cluster-forward");
     if (recordOf(values)["cluster-forward"] !== "yes") return undefined;
-    return textsOf(await server.call("ACL", "LIST"));
+    return byteStringsOf(await server.call("ACL", "LIST"));
   } catch (error) {
     return void ignoreServerError(error);
   }
@@ -34,7 +39,7 @@ export async function compareUsers(
   )).filter((list) => list !== undefined);
   const differing = [...groupBy(lists.flat(), (line) => line)]
     .filter(([, copies]) => copies.length < lists.length)
-    .map(([line]) => JSON.stringify(line.split(" ")[1]));
+    .map(([line]) => quoted(line.split(" ")[1]));
   const names = [...new Set(differing)].sort();
   if (names.length === 0) return [];
   const more = names.length > NAMES_MAX ? ", …" : "";

@@ -1,6 +1,12 @@
 /** The addresses and URLs of servers, as users write them. */
 
+import {
+  type ByteString,
+  fromText,
+  type Text,
+} from "../../base/byte_string.ts";
 import { PORT_MAX } from "../../base/address.ts";
+import { percentDecoded } from "../../base/percent_encoding.ts";
 import { UsageError } from "../../base/tool_options.ts";
 
 /** A host name or IP address, and a port for clients. */
@@ -15,10 +21,10 @@ export interface Address {
 export interface Endpoint extends Address {
   readonly isTls: boolean;
   /** Empty for the default user. */
-  readonly user: string;
-  readonly password: string;
+  readonly user: ByteString;
+  readonly password: ByteString;
   /** The password from the environment, if `password` may be a user's name: see `settleLogin`. */
-  readonly userPassword?: string;
+  readonly userPassword?: ByteString;
 }
 
 /** Paths of PEM files, as `redis-cli` has them. */
@@ -56,12 +62,13 @@ const URL_PATTERN =
   /^(?:(?<scheme>rediss?):\/\/)?(?:(?:(?<user>[^:@]*):)?(?<secret>.*)@)?(?<host>\[[\da-fA-F:.]+\]|[^:/?#@\s]+)(?::(?<port>\d{1,5}))?(?:\/(?<database>\d*))?$/;
 const PORT_DEFAULT = 6379;
 
-/** Reads the URL of the option `name`; `password` applies if the URL has none. */
+/** Reads the URL of the option `name`; `fallback` is the password if the URL has none. */
 export function parseEndpoint(
   name: string,
   text: string,
-  password: string | undefined,
+  fallback: Text = "",
 ): Endpoint {
+  const password = fromText(fallback);
   const match = URL_PATTERN.exec(text);
   const port = Number(match?.groups?.port ?? PORT_DEFAULT);
   if (match === null || port < 1 || port > PORT_MAX) {
@@ -80,18 +87,15 @@ export function parseEndpoint(
     port,
     isTls: scheme === "rediss",
     user: decode(user ?? ""),
-    password: decode(secret ?? "") || password || "",
+    password: decode(secret ?? "") || password,
     ...user === undefined && secret && password
       ? { userPassword: password }
       : {},
   };
 }
 
-function decode(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    // A lone % stands for itself.
-    return part;
-  }
+/** `%` and two hexadecimal digits are a byte. If any `%` lacks them, all stand for themselves. */
+function decode(part: Text): ByteString {
+  const bytes = fromText(part);
+  return /%(?![\da-f]{2})/i.test(bytes) ? bytes : percentDecoded(bytes);
 }

@@ -1,6 +1,5 @@
 /** Opens connections to servers, over TCP or TLS. */
 
-import { fromText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files, Stream } from "../../base/interfaces.ts";
@@ -87,7 +86,7 @@ export async function settleLogin(
   try {
     const reply = await retryDropped(async () => {
       const connection = await connect(endpoint);
-      return await connection.call("AUTH", fromText(endpoint.password))
+      return await connection.call("AUTH", endpoint.password)
         .finally(() => connection.close());
     });
     if (!(reply instanceof RespError)) return endpoint;

@@ -4,6 +4,7 @@
  * sent them can tell what may have been lost.
  */
 
+import { type Text, toText } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   frameBytesMax,
@@ -259,10 +260,10 @@ export class Pipeline {
  * The first error among the replies that EXEC passes on, or of EXEC itself. A
  * transaction that has not been run is an error, too.
  */
-export function errorWithin(reply: Uint8Array): string | undefined {
-  if (isError(reply)) return lineOf(reply);
+export function errorWithin(reply: Uint8Array): Text | undefined {
+  if (isError(reply)) return toText(lineOf(reply));
   const elements = elementsOf(reply);
   if (elements === undefined) return "the transaction was not run";
   const error = elements.find(isError);
-  return error === undefined ? undefined : lineOf(error);
+  return error === undefined ? undefined : toText(lineOf(error));
 }

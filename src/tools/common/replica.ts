@@ -1,6 +1,5 @@
 /** The handshake of a tool that reads a snapshot or a replication stream, as a replica does. */
 
-import { fromText } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../base/version.ts";
 import {
@@ -27,8 +26,8 @@ export function introduce(
   isRedis: boolean,
 ): Promise<void> {
   return session.introduce({
-    user: fromText(user) || null,
-    password: fromText(password) || null,
+    user: user || null,
+    password: password || null,
     port: 0,
     address: null,
     version: VALKEY_VERSION,

@@ -1,6 +1,6 @@
 /** The file of `--secret-file`. */
 
-import { toText } from "../../base/byte_string.ts";
+import { decodeText, type Text } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { decodeTextFile } from "../../base/text_file.ts";
@@ -17,7 +17,7 @@ export function readSecrets(
   path: string,
   lengthMin: number,
   linesMax: 1 | 2,
-): string[] {
+): Text[] {
   let bytes: Uint8Array;
   try {
     bytes = files.readFile(path);
@@ -25,10 +25,12 @@ export function readSecrets(
     if (!(error instanceof FileError)) throw error;
     throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
   }
-  const lines = toText(decodeTextFile(bytes)).replace(/\n$/, "").split("\n");
+  const text = decodeText(decodeTextFile(bytes));
+  if (text === undefined) throw new UsageError(`${path} must be valid UTF-8`);
+  const lines = text.replace(/\n$/, "").split("\n");
   const isValid = (line: string): boolean =>
     line.length >= lengthMin && line.length <= LENGTH_MAX &&
-    !/[\p{Cc}\ufffd]/u.test(line);
+    !/\p{Cc}/u.test(line);
   if (lines.length <= linesMax && lines.every(isValid)) return lines;
   const count = linesMax === 1 ? "one line" : "one or two lines";
   throw new UsageError(

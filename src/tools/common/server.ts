@@ -1,6 +1,10 @@
-/** The client with which all tools talk to a server, and the decoding of its usual replies. */
+/**
+ * The client with which all tools talk to a server. Arguments and replies are byte strings,
+ * so whatever is read from one server can be sent to another. Only messages are text.
+ */
 
-import { fromBytes, fromText, toText } from "../../base/byte_string.ts";
+import { assert } from "../../base/assert.ts";
+import { type ByteString, fromBytes, toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import {
   RespConnectionError,
@@ -13,7 +17,7 @@ import { addressText, type Endpoint } from "./address.ts";
 /** A connection to a server, as `RespClient` is one. */
 export interface Connection {
   readonly isClosed: boolean;
-  call(...args: readonly string[]): Promise<RespReply>;
+  call(...args: readonly ByteString[]): Promise<RespReply>;
   close(): void;
 }
 
@@ -50,6 +54,7 @@ function isDrop(error: unknown): boolean {
 }
 
 const ATTEMPTS_MAX = 5;
+const NOT_A_BYTE = /[\u0100-\uffff]/;
 
 /**
  * Runs an operation again from its start if its connection is dropped, so it must be safe
@@ -93,7 +98,7 @@ export async function authenticate(
   prefix = "",
 ): Promise<void> {
   if (password === "") return;
-  const words = [...user === "" ? [] : [user], password].map(fromText);
+  const words = [...user === "" ? [] : [user], password];
   const reply = await connection.call("AUTH", ...words);
   if (!(reply instanceof RespError)) return;
   connection.close();
@@ -102,10 +107,10 @@ export async function authenticate(
 
 /** Fields of INFO. */
 export class Info {
-  readonly text: string;
-  readonly #fields: ReadonlyMap<string, string>;
+  readonly text: ByteString;
+  readonly #fields: ReadonlyMap<string, ByteString>;
 
-  constructor(text: string) {
+  constructor(text: ByteString) {
     this.text = withOwnKeyspace(text);
     this.#fields = new Map(
       text.split("\r\n").filter((line) => line.includes(":")).map((line) => {
@@ -116,7 +121,7 @@ export class Info {
   }
 
   /** Empty if there is no such field. */
-  get(name: string): string {
+  get(name: string): ByteString {
     return this.#fields.get(name) ?? "";
   }
 
@@ -215,18 +220,18 @@ export class Server {
   }
 
   /** `call`, for a command that may run twice and needs no state of the connection. */
-  callIdempotent(...args: readonly string[]): Promise<RespReply> {
+  callIdempotent(...args: readonly ByteString[]): Promise<RespReply> {
     return this.retry(() => this.call(...args));
   }
 
-  /** The reply to a command of texts; rejects with {@linkcode ServerError}, also where it is an error. */
-  async call(...args: readonly string[]): Promise<RespReply> {
+  /** The reply to a command; rejects with {@linkcode ServerError}, also where it is an error. */
+  async call(...args: readonly ByteString[]): Promise<RespReply> {
     return this.#accepted(args, await this.#reply(args));
   }
 
   /** Commands that are carried out together, or not at all; the replies to them. */
   async transaction(
-    ...commands: readonly (readonly string[])[]
+    ...commands: readonly (readonly ByteString[])[]
   ): Promise<readonly RespReply[]> {
     await this.call("MULTI");
     // On a new connection they would be carried out at once.
@@ -249,12 +254,13 @@ export class Server {
 
   /** The reply, whatever it is; by the present connection unless one is given. */
   async #reply(
-    args: readonly string[],
+    args: readonly ByteString[],
     connection?: Connection,
   ): Promise<RespReply> {
+    assert(!args.some((arg) => NOT_A_BYTE.test(arg)), "arguments are bytes");
     try {
       const present = connection ?? await this.#connected();
-      return await present.call(...args.map(fromText));
+      return await present.call(...args);
     } catch (error) {
       throw absenceOf(this.name, error);
     }
@@ -270,7 +276,7 @@ export class Server {
     return this.#connection;
   }
 
-  #accepted(command: readonly string[], reply: RespReply): RespReply {
+  #accepted(command: readonly ByteString[], reply: RespReply): RespReply {
     if (!(reply instanceof RespError)) return reply;
     const text = toText(reply.text);
     throw new ServerError(
@@ -282,7 +288,7 @@ export class Server {
 
   /** The server's reasons not to run these commands, by their names, as far as it tells beforehand. */
   async refusalsOf(
-    commands: readonly (readonly string[])[],
+    commands: readonly (readonly ByteString[])[],
   ): Promise<ReadonlyMap<string, string>> {
     const refusals = new Map<string, string>();
     for (const command of commands) {
@@ -292,7 +298,9 @@ export class Server {
     return refusals;
   }
 
-  async #refusalOf(command: readonly string[]): Promise<string | undefined> {
+  async #refusalOf(
+    command: readonly ByteString[],
+  ): Promise<string | undefined> {
     // Without arguments no server runs it, and one that does not know it says so.
     const reply = await this.#reply([command[0]]);
     if (
@@ -301,12 +309,12 @@ export class Server {
     const user = this.endpoint.user || "default";
     const verdict = await this.#reply(["ACL", "DRYRUN", user, ...command]);
     // An error means that the server cannot be asked, because it is old or strict.
-    return verdict instanceof Uint8Array ? textOf(verdict) : undefined;
+    return verdict instanceof Uint8Array ? toText(verdict) : undefined;
   }
 
-  async info(...sections: readonly string[]): Promise<Info> {
+  async info(...sections: readonly ByteString[]): Promise<Info> {
     const info = new Info(
-      textOf(await this.callIdempotent("INFO", ...sections)),
+      byteStringOf(await this.callIdempotent("INFO", ...sections)),
     );
     this.name = `${info.product} at ${addressText(this.endpoint)}`;
     return info;
@@ -317,7 +325,7 @@ export class Server {
     const info = await this.info();
     if (!info.isAikv) return info;
     return new Info(
-      info.text + textOf(await this.callIdempotent("INFO", "datatypes")),
+      info.text + byteStringOf(await this.callIdempotent("INFO", "datatypes")),
     );
   }
 
@@ -328,7 +336,7 @@ export class Server {
   }
 
   /** Settings by their names; none where the server does not tell. */
-  async settings(): Promise<ReadonlyMap<string, string>> {
+  async settings(): Promise<ReadonlyMap<string, ByteString>> {
     const reply = await this.callIdempotent("CONFIG", "GET", "*").catch(
       ifRefused([]),
     );
@@ -336,31 +344,32 @@ export class Server {
   }
 
   /** Users as `ACL LIST` has them; none where the server does not tell. */
-  async users(): Promise<readonly string[]> {
-    return textsOf(
+  async users(): Promise<readonly ByteString[]> {
+    return byteStringsOf(
       await this.callIdempotent("ACL", "LIST").catch(ifRefused([])),
     );
   }
 }
 
-export function textOf(reply: RespReply): string {
-  return toText(reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`);
+/** The bytes of a string, or the digits of an integer. */
+export function byteStringOf(reply: RespReply): ByteString {
+  return reply instanceof Uint8Array ? fromBytes(reply) : `${reply}`;
 }
 
 /** The elements of an array. */
-export function textsOf(reply: RespReply): string[] {
-  return (reply as readonly RespReply[]).map(textOf);
+export function byteStringsOf(reply: RespReply): ByteString[] {
+  return (reply as readonly RespReply[]).map(byteStringOf);
 }
 
 /** Converts a map, which RESP2 sends as alternating names and values. */
-export function recordOf(reply: RespReply): Record<string, string> {
-  const words = textsOf(reply);
+export function recordOf(reply: RespReply): Record<string, ByteString> {
+  const words = byteStringsOf(reply);
   return Object.fromEntries(
     words.flatMap((name, at) => at % 2 === 0 ? [[name, words[at + 1]]] : []),
   );
 }
 
 /** Converts an array of maps. */
-export function recordsOf(reply: RespReply): Record<string, string>[] {
+export function recordsOf(reply: RespReply): Record<string, ByteString>[] {
   return (reply as readonly RespReply[]).map(recordOf);
 }

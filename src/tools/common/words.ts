@@ -1,5 +1,7 @@
 /** Amounts as people read them. */
 
+import { type ByteString, type Text, toText } from "../../base/byte_string.ts";
+
 /** `1 key`, `12,345 keys` */
 export function count(
   amount: number,
@@ -25,4 +27,9 @@ export function duration(seconds: number): string {
   return minutes < 60
     ? `${minutes} min`
     : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+/** A name in quotes, with its control characters escaped. */
+export function quoted(name: ByteString | Uint8Array): Text {
+  return JSON.stringify(toText(name));
 }

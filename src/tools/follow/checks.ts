@@ -1,5 +1,6 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
+import { toText } from "../../base/byte_string.ts";
 import { DATA_TYPES } from "../../types/registry.ts";
 import type { Address } from "../common/address.ts";
 import type { Info } from "../common/server.ts";
@@ -279,7 +280,9 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
   if (missing.length > 0) {
     found.push({
       kind: "copy",
-      text: `ACL users missing on the new server: ${missing.join(", ")}`,
+      text: `ACL users missing on the new server: ${
+        toText(missing.join(", "))
+      }`,
     });
   }
   found.push(...checkPermissions(from.users, from.categories, to.categories));
@@ -306,8 +309,9 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
     const old = from.settings.get(name);
     const present = to.settings.get(name);
     if (old === undefined || present === undefined || old === present) continue;
-    const text =
-      `${name}: "${old}" on the old server, "${present}" on the new one`;
+    const text = toText(
+      `${name}: "${old}" on the old server, "${present}" on the new one`,
+    );
     if (defaults.includes(name) && !from.info.isAikv) {
       const effect = "Keys that are created during the migration would differ";
       found.push(...risk("defaults", `${text}. ${effect}.`));

@@ -1,7 +1,7 @@
 /** All that a server tells of itself before anything is changed. */
 
 import { ifRefused, type Info, type Server } from "../common/server.ts";
-import { textOf } from "../common/server.ts";
+import { byteStringOf } from "../common/server.ts";
 import { type Categories, categoriesOf } from "./permissions.ts";
 
 export interface ServerFacts {
@@ -60,5 +60,5 @@ async function sentinelsOf(server: Server): Promise<number> {
   ).catch(
     ifRefused(null),
   );
-  return Array.isArray(reply) ? Number(textOf(reply[1])) : 0;
+  return Array.isArray(reply) ? Number(byteStringOf(reply[1])) : 0;
 }

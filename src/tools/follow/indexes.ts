@@ -1,6 +1,7 @@
 /** Whether the search indexes of the old side have reached the new one. */
 
-import { type Server, ServerError, textsOf } from "../common/server.ts";
+import { toText } from "../../base/byte_string.ts";
+import { byteStringsOf, type Server, ServerError } from "../common/server.ts";
 import type { ServerFacts } from "./facts.ts";
 import { modulesOf } from "./modules.ts";
 import { isWaived, type MovingOptions } from "./options.ts";
@@ -46,7 +47,9 @@ export async function compareIndexes(
       missing = missing.filter((name) => later.includes(name));
     }
     if (missing.length === 0) return undefined;
-    problem = `Search indexes missing on ${to.name}: ${missing.join(", ")}.`;
+    problem = `Search indexes missing on ${to.name}: ${
+      toText(missing.join(", "))
+    }.`;
   } catch (error) {
     if (!(error instanceof ServerError) || error.isAbsence) throw error;
     problem = `The search indexes cannot be compared: ${error.message}.`;
@@ -67,6 +70,6 @@ async function missingIndexes(from: Server, to: Server): Promise<string[]> {
 
 async function indexesOf(server: Server): Promise<readonly string[]> {
   return await server.hasCommand("FT._LIST")
-    ? textsOf(await server.callIdempotent("FT._LIST"))
+    ? byteStringsOf(await server.callIdempotent("FT._LIST"))
     : [];
 }

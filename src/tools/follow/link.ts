@@ -1,11 +1,13 @@
 /** The way by which a replica reaches its master: addresses and log-ins. */
 
+import type { ByteString } from "../../base/byte_string.ts";
+import { percentEncoded } from "../../base/percent_encoding.ts";
 import { type Address, addressText, type Endpoint } from "../common/address.ts";
 import { type Info, type Server, ServerError } from "../common/server.ts";
 import type { MovingOptions } from "./options.ts";
 
 /** Settings by their names. */
-export type Settings = ReadonlyMap<string, string>;
+export type Settings = ReadonlyMap<string, ByteString>;
 
 /** Tells a server how to log in to its master to be; resolves to the settings that this has changed. */
 export async function prepareLink(
@@ -72,6 +74,6 @@ export function isLoopback(host: string): boolean {
 /** For a command line; without the password. */
 export function urlOf(endpoint: Endpoint): string {
   const { isTls, user } = endpoint;
-  const login = user === "" ? "" : `${encodeURIComponent(user)}:@`;
+  const login = user === "" ? "" : `${percentEncoded(user, /[^\w.~-]/g)}:@`;
   return `${isTls ? "rediss" : "redis"}://${login}${addressText(endpoint)}`;
 }

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { fromText } from "../../base/byte_string.ts";
 import type { Address } from "../common/address.ts";
 import type { Screen } from "../common/screen.ts";
 import { type Info, Server, ServerError } from "../common/server.ts";
@@ -161,7 +162,11 @@ class Move {
       await restoreLink(to, settings);
     };
     try {
-      await to.callIdempotent("REPLICAOF", from.host, String(from.port));
+      await to.callIdempotent(
+        "REPLICAOF",
+        fromText(from.host),
+        String(from.port),
+      );
     } catch (error) {
       await restoreLink(to, settings);
       throw error;

@@ -1,7 +1,13 @@
 /** Finds ACL users whose rules would mean something else, because commands have other categories. */
 
+import { lowerCase, toText } from "../../base/byte_string.ts";
 import type { RespReply } from "../../base/resp/client.ts";
-import { ifRefused, type Server, textOf, textsOf } from "../common/server.ts";
+import {
+  byteStringOf,
+  byteStringsOf,
+  ifRefused,
+  type Server,
+} from "../common/server.ts";
 import type { Finding, Found } from "./finding.ts";
 
 /** The ACL categories of a server's commands, by their names in lower case. */
@@ -20,7 +26,7 @@ export async function categoriesOf(server: Server): Promise<Categories> {
       command,
     );
     if (arrayOf(subcommands).length > 0) continue;
-    categories.set(textOf(name).toLowerCase(), textsOf(names));
+    categories.set(lowerCase(byteStringOf(name)), byteStringsOf(names));
   }
   return categories;
 }
@@ -49,7 +55,7 @@ export function checkPermissions(
   const usersByRules = new Map<string, string[]>();
   for (const line of users) {
     const [, user, ...words] = line.split(" ");
-    const selectors = words.join(" ").toLowerCase().split(" (")
+    const selectors = lowerCase(words.join(" ")).split(" (")
       .map((text) => text.match(/(?<= |^)[+-][^ )]+/g) ?? []);
     const rules = differing.flatMap((name) => {
       const [before, after] = [from, to].map((one) =>
@@ -65,7 +71,7 @@ export function checkPermissions(
     kind: "note",
     text:
       `Some commands have other ACL categories on the new server. To keep the permissions of ${
-        names.join(", ")
+        toText(names.join(", "))
       }, add these rules there: ${rules}`,
   }));
 }

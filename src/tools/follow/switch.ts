@@ -17,10 +17,16 @@
  * Up to 4 all can be as before. Should this program die, the pause ends by itself.
  */
 
+import { fromText } from "../../base/byte_string.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { Address } from "../common/address.ts";
 import { awaitDisk } from "../common/disk.ts";
-import { Info, type Server, ServerError, textOf } from "../common/server.ts";
+import {
+  byteStringOf,
+  Info,
+  type Server,
+  ServerError,
+} from "../common/server.ts";
 import { count } from "../common/words.ts";
 
 /** The old and the new side of a cutover, which are servers or clusters, and its time. */
@@ -149,9 +155,10 @@ async function demote(
 ): Promise<boolean> {
   const [info] = await from.transaction(
     ["INFO", "replication"],
-    ["REPLICAOF", host, String(port)],
+    ["REPLICAOF", fromText(host), String(port)],
   );
-  const isSame = new Info(textOf(info)).number("master_repl_offset") === offset;
+  const isSame =
+    new Info(byteStringOf(info)).number("master_repl_offset") === offset;
   if (!isSame) await from.callIdempotent("REPLICAOF", "NO", "ONE");
   return isSame;
 }

@@ -1,5 +1,6 @@
 /** Processes that are started, and started again when they have failed. */
 
+import { toText } from "../../base/byte_string.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
@@ -134,7 +135,7 @@ export class NodeKeeper extends Keeper {
       if (error instanceof FileError) return undefined;
       throw error;
     }
-    const text = new TextDecoder().decode(bytes);
+    const text = toText(bytes);
     const warnings = new RegExp(`^${processId}:\\w .{24} # (.*)$`, "gm");
     return [...text.matchAll(warnings)].at(-1)?.[1];
   }

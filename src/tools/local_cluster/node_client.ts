@@ -1,6 +1,6 @@
 /** Connections to the nodes, which log in as the nodes do among themselves. */
 
-import { toText } from "../../base/byte_string.ts";
+import { type ByteString, decodeText, toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type { Files, Stream } from "../../base/interfaces.ts";
 import {
@@ -9,7 +9,7 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp/client.ts";
-import { Info, textOf } from "../common/server.ts";
+import { byteStringOf, Info } from "../common/server.ts";
 import type { LocalNode } from "./folder.ts";
 import type { NodeAccess } from "./host.ts";
 import { loginOf } from "./login.ts";
@@ -66,7 +66,8 @@ export class NodeClient {
       if (password !== null) {
         await client.call("AUTH", ...user === null ? [] : [user], password);
       }
-      const path = (await client.info("INFO", "server")).get("config_file");
+      const info = await client.info("INFO", "server");
+      const path = decodeText(info.get("config_file")) ?? "";
       if (isSame(files, path, node.configurationPath)) return client;
       throw new NodeError(
         node,
@@ -79,9 +80,9 @@ export class NodeClient {
     }
   }
 
-  /** The reply to a command as text. */
-  async text(...args: readonly (string | number)[]): Promise<string> {
-    return textOf(await this.call(...args));
+  /** The reply to a command as a byte string. */
+  async text(...args: readonly (ByteString | number)[]): Promise<ByteString> {
+    return byteStringOf(await this.call(...args));
   }
 
   /** The reply to INFO or CLUSTER INFO. */
@@ -90,7 +91,7 @@ export class NodeClient {
   }
 
   /** The reply to a command of byte strings; rejects with {@linkcode NodeError} if it is an error. */
-  async call(...args: readonly (string | number)[]): Promise<RespReply> {
+  async call(...args: readonly (ByteString | number)[]): Promise<RespReply> {
     let reply: RespReply;
     try {
       reply = await this.#client.call(...args);

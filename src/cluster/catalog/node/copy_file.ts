@@ -1,5 +1,6 @@
 /** The file that holds a node's copy of the catalog (docs/internals/formats/catalog.md). */
 
+import { decodeText, fromBytes } from "../../../base/byte_string.ts";
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { replaceFile } from "../../../base/replace_file.ts";
@@ -61,14 +62,16 @@ export function readCopy(
   files: Files,
   path: string,
 ): CopyFile | null | undefined {
-  let text = "";
+  let bytes = "";
   try {
     if (files.stat(path) === null) return null;
-    text = new TextDecoder().decode(files.readFile(path));
+    bytes = fromBytes(files.readFile(path));
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
   }
-  const [head, ...changes] = text.split("\n").map(parseChecked);
+  const [head, ...changes] = bytes.split("\n").map((line) =>
+    parseChecked(decodeText(line) ?? "")
+  );
   const owner = {
     cluster: String(head?.cluster),
     node: String(head?.node ?? ""),

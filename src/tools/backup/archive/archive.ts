@@ -4,7 +4,13 @@ import { concatenated } from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
 import { asDamage, Damage, Refusal } from "../errors.ts";
 import type { Storage } from "../storage/storage.ts";
-import { type Contents, FORMAT_VERSION, seal, unseal } from "./envelope.ts";
+import {
+  BYTES_VERSION,
+  type Contents,
+  EPOCHS_VERSION,
+  seal,
+  unseal,
+} from "./envelope.ts";
 import {
   CHAINS,
   CHUNK_BYTES,
@@ -28,6 +34,7 @@ import {
   usersName,
 } from "./objects.ts";
 import { readAhead } from "./read_ahead.ts";
+import type { StoredName } from "./stored_names.ts";
 
 const NO_BODY = new Uint8Array(0);
 /** A restore creates files of these names, so they must not be paths. */
@@ -45,9 +52,17 @@ export class Archive {
     this.#isCompressed = isCompressed;
   }
 
-  async #write(name: string, header: object, body: Uint8Array): Promise<void> {
+  /** @param names those in the header */
+  async #write(
+    name: string,
+    header: object,
+    body: Uint8Array,
+    names: readonly StoredName[] = [],
+  ): Promise<void> {
     const isCompressed = this.#isCompressed && body.length > 0;
-    const bytes = await seal(name, { header, body }, isCompressed);
+    const isText = names.every((one) => typeof one === "string");
+    const version = isText ? 1 : BYTES_VERSION;
+    const bytes = await seal(name, { header, body }, isCompressed, version);
     await this.storage.put(name, bytes);
   }
 
@@ -92,7 +107,7 @@ export class Archive {
     const identity = await this.#read<object>(IDENTITY);
     await this.storage.put(
       IDENTITY,
-      await seal(IDENTITY, identity, false, FORMAT_VERSION),
+      await seal(IDENTITY, identity, false, EPOCHS_VERSION),
     );
     this.#hasEpochs = true;
   }
@@ -111,7 +126,8 @@ export class Archive {
       definitions,
     };
     const body = concatenated([encodeMarks(marks), stream]);
-    await this.#write(segmentName(segment), header, body);
+    const names = definitions?.flatMap(({ commands }) => commands.flat());
+    await this.#write(segmentName(segment), header, body, names);
   }
 
   async readSegment(segment: SegmentName): Promise<Segment> {
@@ -178,13 +194,16 @@ export class Archive {
   }
 
   /** @param users the lines of `ACL LIST` from that moment on */
-  async writeUsers(moment: Moment, users: readonly string[]): Promise<void> {
+  async writeUsers(
+    moment: Moment,
+    users: readonly StoredName[],
+  ): Promise<void> {
     await this.#allowEpoch(moment.epoch);
-    await this.#write(usersName(moment), { users }, NO_BODY);
+    await this.#write(usersName(moment), { users }, NO_BODY, users);
   }
 
-  async readUsers(moment: Moment): Promise<readonly string[]> {
-    return (await this.#read<{ users: string[] }>(usersName(moment))).header
+  async readUsers(moment: Moment): Promise<readonly StoredName[]> {
+    return (await this.#read<{ users: StoredName[] }>(usersName(moment))).header
       .users;
   }
 

@@ -9,12 +9,20 @@
 import { Buffer } from "node:buffer";
 import { promisify } from "node:util";
 import { deflateRaw, inflateRawSync } from "node:zlib";
-import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
+import {
+  concatenated,
+  decodeText,
+  fromBytes,
+  toBytes,
+} from "../../../base/byte_string.ts";
 import { sha256Hex } from "../../../base/sha256.ts";
 import { Damage, Refusal } from "../errors.ts";
 
-/** Only the identity of an archive with several epochs has this version. All else has 1. */
-export const FORMAT_VERSION = 2;
+/** The version of the identity of an archive with several epochs. */
+export const EPOCHS_VERSION = 2;
+/** The version of an object with a name that is not text. All others have 1. */
+export const BYTES_VERSION = 3;
+export const FORMAT_VERSION = BYTES_VERSION;
 const MAGIC = "AiKvBak";
 const VERSION_AT = 7;
 const ENCODING_AT = 8;
@@ -90,7 +98,7 @@ export function unseal<Header>(
 function decode<Header>(bytes: Uint8Array): Contents<Header> {
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   const bodyAt = HEADER_AT + view.getUint32(HEADER_LENGTH_AT, true);
-  const json = new TextDecoder().decode(bytes.subarray(HEADER_AT, bodyAt));
+  const json = decodeText(bytes.subarray(HEADER_AT, bodyAt)) ?? "";
   const stored = bytes.subarray(bodyAt);
   const body = bytes[ENCODING_AT] === PLAIN
     ? stored

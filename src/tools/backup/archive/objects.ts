@@ -4,6 +4,7 @@
  */
 
 import type { Sighting } from "./sightings.ts";
+import type { StoredName } from "./stored_names.ts";
 
 /** A place in a chain: all writes up to the time are before the offset. */
 export interface Point {
@@ -33,7 +34,7 @@ export interface Slots extends Point {
 /** A cluster's search definitions from a time on, as the commands that create them. */
 export interface Definitions {
   readonly timeMs: number;
-  readonly commands: readonly (readonly string[])[];
+  readonly commands: readonly (readonly StoredName[])[];
 }
 
 /** A part of the log, as far as its name describes it. */

@@ -2,6 +2,7 @@
 
 import type { Archive } from "./archive.ts";
 import { byMoment, type Moment, parseUsersName, USERS } from "./objects.ts";
+import type { StoredName } from "./stored_names.ts";
 
 /** The moments of all versions, oldest first. */
 export async function userVersions({ storage }: Archive): Promise<Moment[]> {
@@ -14,7 +15,7 @@ export async function userVersions({ storage }: Archive): Promise<Moment[]> {
 export async function usersAt(
   archive: Archive,
   moment: Moment,
-): Promise<readonly string[] | undefined> {
+): Promise<readonly StoredName[] | undefined> {
   const version = (await userVersions(archive)).findLast((one) =>
     byMoment(one, moment) <= 0
   );

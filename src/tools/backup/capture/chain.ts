@@ -1,7 +1,11 @@
 /** A chain that is being written: gathers pieces of the stream into segments. No I/O. */
 
 import { strict as assert } from "node:assert";
-import { concatenated, fromBytes } from "../../../base/byte_string.ts";
+import {
+  concatenated,
+  fromBytes,
+  lowerCase,
+} from "../../../base/byte_string.ts";
 import {
   type Definitions,
   epochOf,
@@ -23,7 +27,7 @@ const PING = "*1\r\n$4\r\nping\r\n";
 
 function hasWrites(stream: Uint8Array): boolean {
   if (stream.length !== PING.length) return stream.length > 0;
-  return fromBytes(stream).toLowerCase() !== PING;
+  return lowerCase(fromBytes(stream)) !== PING;
 }
 
 /** A piece with an amount added to all its times. */

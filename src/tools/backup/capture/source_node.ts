@@ -4,11 +4,11 @@ import { SLOTS } from "../../../base/key_slot.ts";
 import { RespError, type RespReply } from "../../../base/resp/client.ts";
 import type { Endpoint } from "../../common/address.ts";
 import {
+  byteStringOf,
+  byteStringsOf,
   type Connect,
   Server,
   ServerError,
-  textOf,
-  textsOf,
 } from "../../common/server.ts";
 import {
   decodeMarks,
@@ -17,6 +17,7 @@ import {
   type Slots,
   type SnapshotFile,
 } from "../archive/objects.ts";
+import { encodeName } from "../archive/stored_names.ts";
 
 type Replies = readonly RespReply[];
 
@@ -65,19 +66,22 @@ const ALL_SLOTS: Slots = {
 };
 
 function positionOf(reply: RespReply): Position {
-  const [id, offset, timeMs] = textsOf(reply);
+  const [id, offset, timeMs] = byteStringsOf(reply);
   return { id, offset: Number(offset), timeMs: Number(timeMs) };
 }
 
 function slotsOf(reply: RespReply): Slots {
-  const [timeMs, offset, owned, importing, unassigned] = textsOf(reply);
+  const [timeMs, offset, owned, importing, unassigned] = byteStringsOf(reply);
   const point = { timeMs: Number(timeMs), offset: Number(offset) };
   return { ...point, owned, importing, unassigned };
 }
 
 function definitionsIn(reply: RespReply): Definitions {
   const [timeMs, ...commands] = reply as Replies;
-  return { timeMs: Number(timeMs), commands: commands.map(textsOf) };
+  return {
+    timeMs: Number(timeMs),
+    commands: commands.map((words) => byteStringsOf(words).map(encodeName)),
+  };
 }
 
 /** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
@@ -106,14 +110,14 @@ export class SourceNode {
     const endpointOf = ([host, port]: readonly string[]): Endpoint => (
       { ...this.server.endpoint, host, port: Number(port) }
     );
-    const address = textsOf(master);
+    const address = byteStringsOf(master);
     return {
       nowMs: Number(now),
-      engine: textOf(engine) === "lsm" ? "lsm" : "memory",
+      engine: byteStringOf(engine) === "lsm" ? "lsm" : "memory",
       databases: Number(databases),
       master: address.length === 0 ? undefined : endpointOf(address),
-      replicas: (replicas as Replies).map(textsOf).map(endpointOf),
-      shards: (shards as Replies).map(textsOf),
+      replicas: (replicas as Replies).map(byteStringsOf).map(endpointOf),
+      shards: (shards as Replies).map(byteStringsOf),
     };
   }
 
@@ -136,7 +140,7 @@ export class SourceNode {
   /** The stream after a position, or the reason why the server cannot continue there. */
   async read({ id, offset, timeMs }: Position): Promise<Piece | string> {
     const reply = await this.#call("READ", id, offset, timeMs);
-    if (reply instanceof Uint8Array) return textOf(reply);
+    if (reply instanceof Uint8Array) return byteStringOf(reply);
     const [end, remainingBytes, stream, marks, slots, definitions = []] =
       reply as Replies;
     if (stream instanceof RespError || marks instanceof RespError) {
@@ -157,7 +161,7 @@ export class SourceNode {
   async checkpoint(): Promise<Checkpoint | undefined> {
     const reply = await this.#call("CHECKPOINT") as Replies | null;
     if (reply === null) return undefined;
-    const files = (reply[1] as Replies).map(textsOf)
+    const files = (reply[1] as Replies).map(byteStringsOf)
       .map(([name, size, identity]) => (
         { name, sizeBytes: Number(size), identity }
       ));

@@ -5,7 +5,11 @@
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import { addressText, type Endpoint } from "../../common/address.ts";
-import { type Connect, ServerError, textOf } from "../../common/server.ts";
+import {
+  byteStringOf,
+  type Connect,
+  ServerError,
+} from "../../common/server.ts";
 import { ClusterMap } from "../../common/cluster/cluster_map.ts";
 import { STANDALONE } from "../words.ts";
 import { SourceNode, type Status } from "./source_node.ts";
@@ -86,7 +90,7 @@ async function shardsOf(
   { server }: SourceNode,
   status: Status,
 ): Promise<Shard[]> {
-  const text = textOf(await server.call("CLUSTER", "NODES"));
+  const text = byteStringOf(await server.call("CLUSTER", "NODES"));
   const map = new ClusterMap([{ host: server.endpoint.host, text }]);
   // A node that has left the cluster sees only itself.
   if (map.missingSlots === SLOTS) {

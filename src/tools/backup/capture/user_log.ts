@@ -2,9 +2,10 @@
 
 import { SETBACK_MS_MAX } from "../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../common/address.ts";
-import { ServerError, textsOf } from "../../common/server.ts";
+import { byteStringsOf, ServerError } from "../../common/server.ts";
 import { SKEW_MS_MAX } from "../archive/epochs.ts";
 import type { Moment } from "../archive/objects.ts";
+import { encodeName, type StoredName } from "../archive/stored_names.ts";
 import { userVersions } from "../archive/users.ts";
 import { Damage } from "../errors.ts";
 import type { CaptureParts } from "./shard_log.ts";
@@ -48,7 +49,7 @@ export class UserLog {
     if (this.changedMs > serverMs + clocks.shiftOf(id) + 2 * SKEW_MS_MAX) {
       clocks.beginEpoch("the archive has ACL users of a future time");
     }
-    const text = users.join("\n");
+    const text = JSON.stringify(users);
     if (text === stored.text) return;
     const timeMs = Math.max(serverMs + clocks.shiftOf(id), this.changedMs + 1);
     const version = { epoch: clocks.epoch, timeMs, text };
@@ -68,9 +69,9 @@ export class UserLog {
   async #readLatest(): Promise<Version> {
     const { archive } = this.#parts;
     const last = (await userVersions(archive)).at(-1);
-    if (last === undefined) return { epoch: 0, timeMs: 0, text: "" };
+    if (last === undefined) return { epoch: 0, timeMs: 0, text: "[]" };
     try {
-      return { ...last, text: (await archive.readUsers(last)).join("\n") };
+      return { ...last, text: JSON.stringify(await archive.readUsers(last)) };
     } catch (error) {
       if (error instanceof Damage) return { ...last, text: undefined };
       throw error;
@@ -78,10 +79,10 @@ export class UserLog {
   }
 
   /** None if the server refuses, so that no restore takes outdated users for current ones. */
-  async #usersOf({ server }: SourceNode): Promise<string[]> {
+  async #usersOf({ server }: SourceNode): Promise<StoredName[]> {
     if (this.#isRefused) return [];
     try {
-      return textsOf(await server.call("ACL", "LIST"));
+      return byteStringsOf(await server.call("ACL", "LIST")).map(encodeName);
     } catch (error) {
       if (
         !(error instanceof ServerError &&

@@ -2,7 +2,11 @@
 
 import { sleep } from "../../../base/sleep.ts";
 import { awaitDisk, isUnavailable, type Pause } from "../../common/disk.ts";
-import { type Server, ServerError, textsOf } from "../../common/server.ts";
+import {
+  byteStringsOf,
+  type Server,
+  ServerError,
+} from "../../common/server.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import type { TargetLink } from "./target_link.ts";
 
@@ -23,7 +27,9 @@ async function awaitSync(
   const error = await link.errorOf(["WAITAOF", "1", "0", "0"]);
   await link.drain(0);
   if (error === undefined) {
-    while (textsOf(await server.call("WAITAOF", "1", "0", "1000"))[0] !== "1") {
+    while (
+      byteStringsOf(await server.call("WAITAOF", "1", "0", "1000"))[0] !== "1"
+    ) {
       await pause(0);
     }
     return true;

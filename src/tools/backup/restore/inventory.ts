@@ -1,6 +1,6 @@
 /** Scans a private server for what only a running server knows of its keys. */
 
-import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../base/key_slot.ts";
 import {
   bulkOf,
@@ -79,21 +79,14 @@ function callAll(
       onReply: (reply) => {
         if (!isError(reply)) take(reply, index);
         // A series may expire between two commands.
-        else if (!lineOf(reply).includes("does not exist")) fail(lineOf(reply));
+        else if (!lineOf(reply).includes("does not exist")) {
+          fail(toText(lineOf(reply)));
+        }
         if (++index === commands.length) resolve();
       },
       onLost: () => fail("connection lost"),
     });
   });
-}
-
-/** `lineOf` for a short ASCII reply, of which there are two per key. */
-function wordOf(reply: Uint8Array): string {
-  let word = "";
-  for (let at = 1; at < reply.length - "\r\n".length; at++) {
-    word += String.fromCharCode(reply[at]);
-  }
-  return word;
 }
 
 /** Adds some keys of a database. */
@@ -109,7 +102,7 @@ async function addKeys(
   const add = (usage: Uint8Array, at: number): void => {
     const [source, type] = [names[at], types[at]];
     if (type === "none") return;
-    const bytes = Number(wordOf(usage));
+    const bytes = Number(lineOf(usage));
     const slot = keySlot(source);
     typeCounts.set(type, (typeCounts.get(type) ?? 0) + 1);
     slotBytes[slot] += bytes;
@@ -127,7 +120,7 @@ async function addKeys(
       details.push([
         ["STRLEN", source],
         (length) =>
-          slotBytes[slot] += Math.max(0, Number(wordOf(length)) - bytes),
+          slotBytes[slot] += Math.max(0, Number(lineOf(length)) - bytes),
       ]);
     } else if (engine === "lsm" && bytes >= PAGED_BYTES_MIN) {
       slotBytes[slot] += bytes * (UNPAGED_FACTOR - 1);
@@ -137,7 +130,7 @@ async function addKeys(
     callAll(
       pipeline,
       names.map((name) => ["TYPE", name]),
-      (reply) => types.push(wordOf(reply)),
+      (reply) => types.push(lineOf(reply)),
     ),
     callAll(pipeline, names.map((name) => ["MEMORY", "USAGE", name]), add),
   ]);

@@ -1,6 +1,6 @@
 /** A dry run of a restore, which finds all that would stop it while the target still has its data. */
 
-import { fromText } from "../../../base/byte_string.ts";
+import { toText } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import { type Server, ServerError } from "../../common/server.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
@@ -184,16 +184,16 @@ class Preflight {
     if (present === undefined) return [];
     for (const conflict of isReplacing ? [] : conflictsOf(present, wanted)) {
       this.problems.push(
-        `The target has a different ${conflict}. Drop it, or add --replace.`,
+        `The target has a different ${
+          toText(conflict)
+        }. Drop it, or add --replace.`,
       );
     }
     // The prefixes of a new index are not checked while one of its name exists.
     const renamed = wanted.map((
       [command, name, ...rest],
     ) => [command, `${name} (dry run)`, ...rest]);
-    return [...dropsDefinitions ? present.map(inverseOf) : [], ...renamed].map((
-      words,
-    ) => words.map(fromText));
+    return [...dropsDefinitions ? present.map(inverseOf) : [], ...renamed];
   }
 
   /** Queues commands in a transaction, for which a server checks them, and discards it. */

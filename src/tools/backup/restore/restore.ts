@@ -108,10 +108,10 @@ export async function restore(
   const chosen = archive &&
     await choosePoint(archive, options, parts.platform.clock.nowMs());
   const cluster = await findTarget(parts, to, isReplacing);
-  const users = options.restoresUsers
+  const acl = options.restoresUsers
     ? await usersToRestore(archive!, chosen!.moment)
     : undefined;
-  if (users !== undefined) await checkUsers(cluster, users);
+  if (acl !== undefined) await checkUsers(cluster, acl.users);
   const staging = await stagingFor(parts, cluster, options);
   let target: Target | undefined;
   try {
@@ -135,9 +135,10 @@ export async function restore(
     const omissions = new Set([
       ...omissionsOf(target, staged),
       ...totals.omissions,
-      ...users === undefined
-        ? []
-        : await restoreUsers(parts, target.cluster, users),
+      ...acl === undefined ? [] : [
+        ...acl.omissions,
+        ...await restoreUsers(parts, target.cluster, acl.users),
+      ],
     ]);
     if (omissions.size > 0) throw new Omissions(omissions);
   } finally {

@@ -8,9 +8,11 @@ import { SLOTS } from "../../../base/key_slot.ts";
 import { randomId } from "../../../base/random_id.ts";
 import { LEDGER_FILE } from "../../../persistence/mod.ts";
 import { removeTree } from "../../common/remove_tree.ts";
+import { quoted } from "../../common/words.ts";
 import type { Archive } from "../archive/archive.ts";
 import { RDB_FILE, type SnapshotHeader } from "../archive/objects.ts";
 import { OWNED, SECONDARY, type Source } from "../archive/plan.ts";
+import { decodeName, isMangled, MANGLED } from "../archive/stored_names.ts";
 import { Damage } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { progressText, shardText, timeText } from "../words.ts";
@@ -136,7 +138,20 @@ export class Staging {
         for (const redo of source.redo ?? []) await server.apply(redo);
       },
     );
-    return { ...part, definitions: changed ?? part.definitions };
+    if (changed === undefined) return part;
+    const mangled = changed.filter((words) => words.some(isMangled));
+    return {
+      ...part,
+      definitions: changed.filter((words) => !mangled.includes(words)).map((
+        words,
+      ) => words.map(decodeName)),
+      omissions: [
+        ...part.omissions,
+        ...mangled.map(([command, name]) =>
+          `${command} ${quoted(decodeName(name))}: ${MANGLED}.`
+        ),
+      ],
+    };
   }
 
   async #download(

@@ -1,5 +1,6 @@
 /** A pipelined connection to one master of the target. The first failure ends the restore. */
 
+import { toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { RespClient } from "../../../base/resp/client.ts";
 import { isError, lineOf } from "../../../base/resp/replies.ts";
@@ -18,7 +19,7 @@ const LOGIN_MS_MAX = 10_000;
 const PENDING_BYTES_MAX = 4 * 1024 * 1024;
 
 function errorIn(reply: Uint8Array | undefined): string | undefined {
-  return reply && isError(reply) ? lineOf(reply) : undefined;
+  return reply && isError(reply) ? toText(lineOf(reply)) : undefined;
 }
 
 /** Commands in order, without waiting for each reply. */

@@ -1,10 +1,17 @@
 /** `restore --users`: gives every node of the target the ACL users of the backup. */
 
+import type { ByteString } from "../../../base/byte_string.ts";
 import { type Server, ServerError } from "../../common/server.ts";
-import { count } from "../../common/words.ts";
+import { count, quoted } from "../../common/words.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Moment } from "../archive/objects.ts";
+import {
+  decodeName,
+  isMangled,
+  MANGLED,
+  type StoredName,
+} from "../archive/stored_names.ts";
 import { usersAt } from "../archive/users.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
@@ -13,23 +20,29 @@ import type { BackupParts } from "../parts.ts";
 const INVALID_RULE = "aikv-dry-run";
 
 /** A user's name and rules. */
-type User = readonly [name: string, ...rules: string[]];
+type User = readonly [name: ByteString, ...rules: ByteString[]];
 
-/** Rejects with `Refusal` if the archive has none. */
+/** The users of a moment, and those that cannot be restored. Rejects with `Refusal` if the archive has none. */
 export async function usersToRestore(
   archive: Archive,
   moment: Moment,
-): Promise<User[]> {
+): Promise<{ users: User[]; omissions: string[] }> {
   const lines = await usersAt(archive, moment);
   if (lines === undefined) {
     throw new Refusal(
       "The archive has no ACL users of that time. To back them up, the backup user needs +acl|list.",
     );
   }
-  return lines.map((line) => {
-    const [, name, ...rules] = line.split(" ");
+  const userOf = (line: StoredName): User => {
+    const [, name, ...rules] = decodeName(line).split(" ");
     return [name, "reset", ...rules];
-  });
+  };
+  return {
+    users: lines.filter((line) => !isMangled(line)).map(userOf),
+    omissions: lines.filter(isMangled).map(userOf).map(([name]) =>
+      `The ACL user ${quoted(name)}: ${MANGLED}.`
+    ),
+  };
 }
 
 /** Rejects with `Refusal` unless every master would take the users. */
@@ -45,7 +58,7 @@ export async function checkUsers(
           if (error.message.includes(`modifier '${INVALID_RULE}'`)) return;
           throw new Refusal(
             `The user ${
-              JSON.stringify(user[0])
+              quoted(user[0])
             } cannot be restored. ${error.message}\nNothing was changed.`,
           );
         },

@@ -2,7 +2,7 @@
 
 import { within } from "../../../base/sleep.ts";
 import type { Endpoint } from "../address.ts";
-import { type Connect, Server, ServerError, textOf } from "../server.ts";
+import { byteStringOf, type Connect, Server, ServerError } from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
 import { isMigrating } from "./migrations.ts";
 
@@ -30,7 +30,7 @@ const NO_CLUSTER = /cluster support disabled/;
 /** `CLUSTER NODES` of a server; one that is in no cluster appears as having all slots. */
 async function nodesOf(server: Server): Promise<string> {
   try {
-    return textOf(await server.call("CLUSTER", "NODES"));
+    return byteStringOf(await server.call("CLUSTER", "NODES"));
   } catch (error) {
     const isSingle = error instanceof ServerError &&
       NO_CLUSTER.test(error.message);

@@ -1,10 +1,11 @@
 /** Search indexes, aliases, synonyms and dictionaries, which any node takes for its whole cluster. */
 
+import { type ByteString, toText } from "../../../base/byte_string.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
-import { type Server, ServerError, textsOf } from "../server.ts";
+import { byteStringsOf, type Server, ServerError } from "../server.ts";
 
-/** A command, as texts. */
-export type Definition = readonly string[];
+/** A command. */
+export type Definition = readonly ByteString[];
 
 /** The commands that recreate an AiKv's definitions; undefined if it has no search. */
 export async function definitionsOf(
@@ -12,7 +13,7 @@ export async function definitionsOf(
 ): Promise<Definition[] | undefined> {
   try {
     const reply = await server.call("FT._DUMP");
-    return (reply as RespReply[][]).map(textsOf);
+    return (reply as RespReply[][]).map(byteStringsOf);
   } catch (error) {
     if (error instanceof ServerError && /unknown command/.test(error.message)) {
       return undefined;
@@ -36,7 +37,9 @@ export async function define(
     } catch (error) {
       if (!(error instanceof ServerError) || error.isAbsence) throw error;
       if (/already exists/.test(error.message)) continue;
-      problems.push(`${command[0]} ${command[1]} failed: ${error.message}`);
+      problems.push(
+        `${command[0]} ${toText(command[1])} failed: ${error.message}`,
+      );
     }
   }
   return problems;
@@ -59,7 +62,7 @@ function without(
 }
 
 /** `search index "name"` or the like; undefined for a dictionary, whose terms add up. */
-function subjectOf([command, name]: Definition): string | undefined {
+function subjectOf([command, name]: Definition): ByteString | undefined {
   if (command === "FT.DICTADD") return undefined;
   return `search ${command === "FT.ALIASADD" ? "alias" : "index"} ${
     JSON.stringify(name)
@@ -70,7 +73,7 @@ function subjectOf([command, name]: Definition): string | undefined {
 export function conflictsOf(
   present: readonly Definition[],
   wanted: readonly Definition[],
-): string[] {
+): ByteString[] {
   const differing = new Set(without(present, wanted).map(subjectOf));
   return [...new Set(wanted.flatMap((one) => subjectOf(one) ?? []))].filter((
     one,
@@ -91,7 +94,7 @@ export async function defineMissing(
   );
   return [
     ...conflicts.map((subject) =>
-      `${server.name} has a different ${subject} already`
+      `${server.name} has a different ${toText(subject)} already`
     ),
     ...await define(server, missing),
   ];

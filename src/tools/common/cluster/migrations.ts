@@ -1,11 +1,11 @@
 /** Atomic slot migrations, which `CLUSTER NODES` does not show. */
 
 import {
+  byteStringOf,
   Info,
   recordsOf,
   type Server,
   ServerError,
-  textOf,
 } from "../server.ts";
 
 const ENDED = ["success", "failed", "cancelled"];
@@ -13,7 +13,7 @@ const ENDED = ["success", "failed", "cancelled"];
 /** Whether a node of a cluster exports or imports slots in one. */
 export async function isMigrating(server: Server): Promise<boolean> {
   try {
-    const info = new Info(textOf(await server.call("CLUSTER", "INFO")));
+    const info = new Info(byteStringOf(await server.call("CLUSTER", "INFO")));
     const tasks = info.get("cluster_slot_migration_active_tasks");
     if (tasks !== "") return Number(tasks) > 0;
     const jobs = await server.call("CLUSTER", "GETSLOTMIGRATIONS");

@@ -7,7 +7,11 @@ import { lowerCase } from "../../../base/byte_string.ts";
 import type { Clock } from "../../../base/interfaces.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
-import { ignoreServerError, type Server, textOf } from "../../common/server.ts";
+import {
+  byteStringOf,
+  ignoreServerError,
+  type Server,
+} from "../../common/server.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   copyDefinitions,
@@ -205,7 +209,7 @@ async function newerCommands(
 ): Promise<ReadonlyMap<string, KeyRange>> {
   const commands = await server.call("COMMAND") as readonly RespReply[][];
   return new Map(commands.map(([name, , , firstKey, lastKey, keyStep]) => [
-    lowerCase(textOf(name)),
+    lowerCase(byteStringOf(name)),
     {
       firstKey: Number(firstKey),
       lastKey: Number(lastKey),

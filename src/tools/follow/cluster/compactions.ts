@@ -1,6 +1,6 @@
 /** Finds the compaction rules of a standalone server that a cluster cannot keep. */
 
-import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
+import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import { RespConnectionError } from "../../../base/resp/client.ts";
@@ -13,7 +13,7 @@ import {
   retryDropped,
   ServerError,
 } from "../../common/server.ts";
-import { count } from "../../common/words.ts";
+import { count, quoted } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { type Found, risk } from "../finding.ts";
 import { modulesOf } from "../modules.ts";
@@ -27,8 +27,7 @@ const ATTEMPTS_MAX = 10;
 
 /** The warning for a rule between two keys (byte strings) in different slots. */
 export function brokenRuleText(source: string, destination: string): string {
-  const [from, to] = [source, destination]
-    .map((name) => JSON.stringify(toText(name)));
+  const [from, to] = [source, destination].map(quoted);
   return `the new cluster will stop updating ${to} from ${from}, because the keys are in different slots`;
 }
 

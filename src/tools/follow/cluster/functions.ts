@@ -1,9 +1,10 @@
 /** Libraries of functions, which every master of a cluster has. */
 
+import type { ByteString } from "../../../base/byte_string.ts";
 import { recordsOf, type Server } from "../../common/server.ts";
 
-/** Source texts by the names of the libraries. */
-export type Libraries = ReadonlyMap<string, string>;
+/** The code of the libraries by their names. */
+export type Libraries = ReadonlyMap<ByteString, ByteString>;
 
 /** The libraries that a server has. */
 export async function librariesOf(server: Server): Promise<Libraries> {

@@ -9,6 +9,7 @@
  * A message is sent again if its connection is dropped, so both sides ignore duplicates.
  */
 
+import { fromText, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import {
   RespClient,
@@ -19,11 +20,10 @@ import type { Endpoint } from "../../common/address.ts";
 import {
   absenceOf,
   authenticate,
+  byteStringsOf,
   retryDropped,
   type Server,
   ServerError,
-  textOf,
-  textsOf,
 } from "../../common/server.ts";
 
 export const ORDERS = "aikv-follow";
@@ -49,7 +49,7 @@ export function orderOf(message: string): Order | undefined {
 /** Whether another run follows. */
 export async function isFollowed(server: Server): Promise<boolean> {
   const reply = await server.call("PUBSUB", "NUMSUB", ORDERS);
-  return Number(textsOf(reply)[1]) > 0;
+  return Number(byteStringsOf(reply)[1]) > 0;
 }
 
 /** Tells the other run how it goes. */
@@ -60,7 +60,7 @@ export async function answerOrder(
   exitCode?: number,
 ): Promise<void> {
   const channel = `${ORDERS}:${id}`;
-  await server.callIdempotent("PUBLISH", channel, `text ${text}`);
+  await server.callIdempotent("PUBLISH", channel, fromText(`text ${text}`));
   if (exitCode === undefined) return;
   await server.callIdempotent("PUBLISH", channel, `end ${exitCode}`);
 }
@@ -85,7 +85,7 @@ export async function giveOrder(
     );
     for (let told = "";;) {
       const message = await listener.receive() as readonly Uint8Array[];
-      const [, kind, text] = /^(text|end) (.*)$/s.exec(textOf(message[2])) ??
+      const [, kind, text] = /^(text|end) (.*)$/s.exec(toText(message[2])) ??
         [];
       if (kind === "end") return Number(text);
       if (kind === "text" && text !== told) tell(told = text);
@@ -112,5 +112,5 @@ async function subscribe(
   const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${id}`);
   if (!(reply instanceof RespError)) return listener;
   listener.close();
-  throw new ServerError(reply.text);
+  throw new ServerError(toText(reply.text));
 }

@@ -3,7 +3,6 @@
  * target, or leaves them out where the target's keys are not as the source's were.
  */
 
-import { toText } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import type { Definition } from "../../../common/cluster/definitions.ts";
 import {
@@ -119,7 +118,7 @@ export class Dispatcher {
         return parts.onDefinition(
           Array.from(
             { length: command.length },
-            (_, at) => toText(command.text(at)),
+            (_, at) => command.text(at),
           ),
         );
       case "slots":

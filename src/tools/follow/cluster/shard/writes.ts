@@ -3,6 +3,7 @@
  * they are answered. Whatever may have gone wrong leaves keys in doubt.
  */
 
+import { toText } from "../../../../base/byte_string.ts";
 import { strict as assert } from "node:assert";
 import { frameOf, type Part } from "../../../../base/resp/encoder.ts";
 import { isError, lineOf } from "../../../../base/resp/replies.ts";
@@ -318,7 +319,7 @@ class Write implements Request {
   }
 
   onReply(reply: Uint8Array): void {
-    if (isError(reply)) this.#problem ??= lineOf(reply);
+    if (isError(reply)) this.#problem ??= toText(lineOf(reply));
     else if (this.repliesLeft === 0 && this.#isTransaction) {
       this.#problem ??= errorWithin(reply);
     }

@@ -5,6 +5,7 @@
 
 import { strict as assert } from "node:assert";
 import {
+  type ByteString,
   concatenated,
   fromBytes,
   toText,
@@ -88,7 +89,7 @@ export class SnapshotReader {
   /** Whether the end of the snapshot has been read. */
   isOver = false;
   /** The commands for the indexes and dictionaries of RediSearch that it has had, as texts. */
-  readonly definitions: string[][] = [];
+  readonly definitions: (readonly ByteString[])[] = [];
   /** The names of the module data that AiKv does not support. */
   readonly omissions: string[] = [];
   /** AiKv names its blessed keys after all keys. The name is valid during the call. */
@@ -146,7 +147,7 @@ export class SnapshotReader {
     const data = decodeModuleData(core, core.bytes(at + 1, recordBytes - 1));
     if (data === undefined) return;
     const { commands, omissions } = importModuleData(data);
-    for (const words of commands) this.definitions.push(words.map(toText));
+    for (const words of commands) this.definitions.push(words);
     this.omissions.push(...omissions);
   }
 

@@ -132,7 +132,7 @@ class Reading implements Request {
   }
 
   onReply(reply: Uint8Array): void {
-    if (isError(reply)) this.#problem ??= lineOf(reply);
+    if (isError(reply)) this.#problem ??= toText(lineOf(reply));
     if (this.repliesLeft > 0) return;
     const problem = this.#problem ?? errorWithin(reply);
     if (problem !== undefined) return this.#take(undefined, 0, problem);

@@ -26,10 +26,10 @@ import type { Endpoint } from "../../../common/address.ts";
 import { Pipeline } from "../../../common/pipeline.ts";
 import {
   authenticate,
+  byteStringOf,
   Info,
   recordOf,
   ServerError,
-  textOf,
 } from "../../../common/server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
@@ -170,7 +170,7 @@ export class TargetNode {
       throw new ServerError(`${args[0]}: ${toText(reply.text)}`);
     };
     await authenticate(client, this.endpoint, "AUTH: ");
-    const info = new Info(textOf(await call("INFO", "server")));
+    const info = new Info(byteStringOf(await call("INFO", "server")));
     const runId = info.get("run_id");
     if (this.#runId !== "" && runId !== this.#runId) {
       this.restarts++;
@@ -180,7 +180,7 @@ export class TargetNode {
     if (this.#clientId !== "") {
       // Commands that the lost connection has left there must not be run any more.
       const reply = await client.call("CLIENT", "KILL", "ID", this.#clientId);
-      if (reply instanceof RespError) throw new ServerError(reply.text);
+      if (reply instanceof RespError) throw new ServerError(toText(reply.text));
     }
     this.#clientId = String(await call("CLIENT", "ID"));
     await call("CLIENT", "SETNAME", CLIENT_NAME);
@@ -245,7 +245,7 @@ export class TargetNode {
     pipeline.call([["SELECT", String(db)]], (reply) => {
       // Commands behind it have gone to another database.
       if (reply !== undefined && isError(reply)) {
-        pipeline.close(lineOf(reply));
+        pipeline.close(toText(lineOf(reply)));
       }
     });
   }
