@@ -187,7 +187,15 @@ Deno.test("backups that 76842b24 took out of order are kept, and a new one is th
     /which backup is the latest/,
   );
   await client.call("SET", "key", "new");
-  await archive.expect(0, "snapshot", "--from", urlOf(server), "--keep", "7d");
+  await archive.expect(
+    0,
+    "snapshot",
+    "--from",
+    urlOf(server),
+    "--keep",
+    "7d",
+    "--adopt",
+  );
   const [, time] = /Restorable: (\S+)/.exec(await archive.expect(0, "verify"));
   await archive.expect(0, "restore", ...to, "--time", time);
   assert.equal(await client.call("GET", "key"), "last");

@@ -217,7 +217,7 @@ Deno.test("plain RDB files go into a cluster unless one is corrupt, and its snap
   };
   assert.match(await restore(0, "--low-memory"), /Restored 2 keys/);
   assert.match(
-    await restore(0, "--rdb", files[0], "--replace"),
+    await restore(4, "--rdb", files[0], "--replace"),
     /Restored 2 keys.\nLeft out 1 key/,
   );
   await Deno.truncate(files[1], 100);

@@ -13,6 +13,7 @@ import { Search } from "../../search/node/search.ts";
 import { type ArchivePosition, Archiving } from "../node/archiving.ts";
 
 const NAME_BYTES_MAX = 64;
+const RECEIPT = /^[!-~]{1,128}$/;
 const NOT_MASTER = "ERR this server is not a master";
 const TOO_MANY_HOLDS = "ERR too many archives are reading from this server";
 
@@ -116,6 +117,37 @@ function holdHandler(call: Call): void {
 function releaseHandler(call: Call): void {
   call.services.get(Archiving).release(call.argText(2));
   call.reply.ok();
+}
+
+function lineageHandler(call: Call): void {
+  const { reply, services } = call;
+  const offset = needCount(call, 3);
+  if (offset === undefined) return;
+  const { history } = services.get(Replication).output;
+  const archiving = services.get(Archiving);
+  const { entries } = archiving.receipts;
+  const isDescendant = history.includes(call.argText(2), offset) ||
+    archiving.continuesCluster(call.argText(4));
+  reply.array(4);
+  reply.text(history.id);
+  reply.integer(Number(isDescendant));
+  reply.text(archiving.clusterId);
+  reply.array(entries.length);
+  for (const entry of entries) reply.texts(entry);
+}
+
+function receiptHandler(call: Call): void {
+  const { reply, services } = call;
+  const name = needName(call);
+  if (name === undefined) return;
+  const receipt = call.argText(3);
+  if (!RECEIPT.test(name) || !RECEIPT.test(receipt)) {
+    return reply.error(errors.SYNTAX);
+  }
+  const { history } = services.get(Replication).output;
+  const isMeant = call.argIs(4, "*") || history.includes(call.argText(4), 0);
+  if (isMeant) services.get(Archiving).receipts.add(name, receipt);
+  reply.integer(Number(isMeant));
 }
 
 function readHandler(call: Call): void {
@@ -248,12 +280,30 @@ export const archive: CommandSpec = {
       holdHandler,
       [string("name"), integer("offset")],
     ),
+    {
+      ...subcommand(
+        "lineage",
+        "Returns what identifies the server as the source of an archive.",
+        lineageHandler,
+        [string("replicationid"), integer("offset"), string("cluster")],
+      ),
+      since: "0.7.0",
+    },
     subcommand(
       "read",
       "Returns the replication stream after a position, with its times.",
       readHandler,
       [string("replicationid"), integer("offset"), integer("time")],
     ),
+    {
+      ...subcommand(
+        "receipt",
+        "Records that an archive has the data of this server.",
+        receiptHandler,
+        [string("name"), string("receipt"), string("replicationid")],
+      ),
+      since: "0.7.0",
+    },
     subcommand(
       "release",
       "Stops keeping the replication stream.",

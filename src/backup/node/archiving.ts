@@ -5,6 +5,8 @@
  */
 
 import { Cluster } from "../../cluster/node/cluster.ts";
+import { parseDocument } from "../../cluster/topology/document.ts";
+import { clusterKey } from "../../cluster/topology/store_keys.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 import type { Client } from "../../framework/client.ts";
 import { type StoreFile, TableTransfer } from "../../persistence/mod.ts";
@@ -12,6 +14,7 @@ import { Storage } from "../../persistence/node/storage.ts";
 import type { ReplicationStream } from "../../replication/protocol/mod.ts";
 import type { Server } from "../../server/server.ts";
 import { BACKUP_OPTIONS } from "../options.ts";
+import { Receipts } from "./receipts.ts";
 import { type SlotChange, SlotHistory } from "./slot_history.ts";
 
 const HOLDS_MAX = 16;
@@ -78,6 +81,7 @@ interface Transfer {
 
 /** The operations of the `ARCHIVE` command. `name` identifies an archive. */
 export class Archiving {
+  readonly receipts: Receipts;
   readonly #server: Server;
   readonly #stream: ReplicationStream;
   readonly #cluster: Cluster | undefined;
@@ -88,6 +92,7 @@ export class Archiving {
   #lastBackup: { timeMs: number; isContinuous: boolean } | undefined;
 
   constructor(server: Server, stream: ReplicationStream) {
+    this.receipts = new Receipts(server);
     this.#server = server;
     this.#stream = stream;
     this.#cluster = server.find(Cluster);
@@ -123,6 +128,24 @@ export class Archiving {
   /** Undefined outside a cluster. */
   get view(): ClusterView | undefined {
     return this.#cluster?.node?.view;
+  }
+
+  /** Empty outside a cluster. */
+  get clusterId(): string {
+    return this.#cluster?.node?.keeper.membership.cluster ?? "";
+  }
+
+  /** Whether this is the cluster of an ID, or has absorbed it. Adding a node can change the ID. */
+  continuesCluster(id: string): boolean {
+    const mirror = this.#cluster?.node?.keeper.mirror;
+    if (mirror === undefined) return false;
+    const ids = new Set([id]);
+    for (const one of ids) {
+      const entry = mirror.get(clusterKey(one));
+      const stored = entry && parseDocument(entry.value);
+      if (stored?.kind === "merged") ids.add(stored.into);
+    }
+    return ids.has(this.clusterId);
   }
 
   #observeSlots(): void {

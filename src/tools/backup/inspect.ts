@@ -18,6 +18,7 @@ import {
   type SnapshotName,
   streamBytes,
 } from "./archive/objects.ts";
+import { isMixed, originLines, originsOf } from "./archive/origins.ts";
 import type { Window } from "./archive/plan.ts";
 import { readAhead } from "./archive/read_ahead.ts";
 import { readTimeline } from "./archive/timeline.ts";
@@ -104,6 +105,13 @@ export async function list(
   const timeline = await readTimeline(archive);
   const epochs = epochsOf(timeline);
   const warnings = epochs.flatMap((one) => disorderTexts(one, clock.nowMs()));
+  const origins = await originsOf(archive, timeline.runs);
+  if (isMixed(origins, timeline.runs)) {
+    warnings.push(
+      "The archive has backups of several servers or clusters, so a restore may need --source.",
+      ...originLines(origins),
+    );
+  }
   const snapshots = [];
   const reads = readAhead(
     timeline.snapshots,

@@ -32,7 +32,7 @@ export type Request =
     | { readonly command: "restore"; place?: Place; options: RestoreOptions }
   );
 
-const FLAGS = [...["--compress", "--full", "--json", "--drill"], ...[
+const FLAGS = [...["--compress", "--full", "--adopt", "--json", "--drill"], ...[
   "--replace",
   "--force",
   "--users",
@@ -41,8 +41,15 @@ const FLAGS = [...["--compress", "--full", "--json", "--drill"], ...[
 const PLACE = ["--archive", "--endpoint"];
 const READING = [...PLACE, "--retry-for"];
 const TLS = ["--cacert", "--cert", "--key"];
-const BACKUP = ["--from", "--keep", "--compress", "--full", "--spool"];
-const POINT = ["--time", "--offset", "--shard", "--epoch"];
+const BACKUP = [
+  "--from",
+  "--keep",
+  "--compress",
+  "--full",
+  "--adopt",
+  "--spool",
+];
+const POINT = ["--time", "--offset", "--shard", "--epoch", "--source"];
 const STAGING = [...POINT, "--work-dir", "--low-memory"];
 const TARGET = ["--to", "--replace", "--force", "--users"];
 const OPTIONS = new Map<string, readonly string[]>([
@@ -158,6 +165,7 @@ function backupOf(
     ),
     isContinuous,
     isFull: values.has("--full"),
+    isAdopting: values.has("--adopt"),
     intervalMs: values.parse("--interval", durationMs) ?? 2 * UNIT_MS.s,
     snapshotMs: values.parse("--snapshot-every", durationMs) ?? UNIT_MS.d,
     spoolBytes: values.parse("--spool", sizeBytes) ?? 1024 ** 3,
@@ -178,6 +186,7 @@ function stagingOf(
     offset: values.parse("--offset", offsetOf),
     epoch: values.parse("--epoch", epochOf),
     shard: values.get("--shard"),
+    source: values.get("--source"),
     workDirectory: values.get("--work-dir") ??
       (environment("TMPDIR") || "/tmp"),
     stagesOnDisk: values.has("--low-memory"),

@@ -20,6 +20,8 @@ For run and snapshot:
   --keep TIME            delete what no restore of this period needs
   --compress             compress new objects
   --full                 upload all of the first snapshot, even what is stored
+  --adopt                treat the server as the archive's source, although
+                         nothing shows that it is
   --spool SIZE           memory for writes while storage fails (default 1gb)
   --snapshot-every TIME  time between snapshots (run only; default 24h)
   --interval TIME        time between uploads of writes (run only; default 2s)
@@ -38,6 +40,7 @@ For restore and verify --drill:
   --offset N             a replication offset instead
   --shard ID             the shard that the offset belongs to
   --epoch N              the epoch to restore from, if a clock has jumped
+  --source HOST:PORT     use the backups of this server or cluster only
   --work-dir DIR         place for temporary files (default: TMPDIR or /tmp)
   --low-memory           prepare the data on disk, with the LSM engine
 

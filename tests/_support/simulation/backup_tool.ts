@@ -6,6 +6,7 @@ import type { Network } from "../../../src/base/interfaces.ts";
 import { runBackup } from "../../../src/tools/backup/main.ts";
 import { runCheck } from "../../../src/tools/check/main.ts";
 import { runCluster } from "../../../src/tools/cluster_admin/main.ts";
+import { runFollow } from "../../../src/tools/follow/main.ts";
 import { MemoryFiles } from "../memory_files.ts";
 import { SimulatedServer, type World } from "./mod.ts";
 import { Actor, ProcessEnded } from "./time.ts";
@@ -103,6 +104,11 @@ export class BackupMachine {
   /** Starts `aikv-cluster`, which then runs as time passes. */
   startAdmin(...args: string[]): ToolRun {
     return this.#start((platform) => runCluster(platform, args));
+  }
+
+  /** Starts `aikv-follow`, which then runs as time passes. */
+  startFollow(...args: string[]): ToolRun {
+    return this.#start((platform) => runFollow(platform, args));
   }
 
   /** Starts `aikv-check` on the disk of a stopped server. */

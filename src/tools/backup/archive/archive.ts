@@ -118,6 +118,7 @@ export class Archive {
       segment;
     const header: SegmentHeader = {
       id,
+      cluster: segment.cluster,
       shiftMs: segment.shiftMs,
       markCount: marks.length,
       slots,
@@ -157,10 +158,13 @@ export class Archive {
           end.timeMs > segment.end.timeMs
         );
     if (successor === undefined) throw damage;
-    const { id, shiftMs, slots, sightings } = await this.readSegment(successor);
+    const { id, cluster, shiftMs, slots, sightings } = await this.readSegment(
+      successor,
+    );
     return {
       ...segment,
       id,
+      cluster,
       shiftMs,
       slots: slots.slice(0, 1),
       sightings: sightings?.filter(({ offset }) =>

@@ -51,6 +51,8 @@ export interface SegmentHeader {
   /** The replication ID at its end. */
   readonly id: string;
   readonly markCount: number;
+  /** The ID of the cluster, or empty for a server; absent if the source was not checked. */
+  readonly cluster?: string;
   /** The amount that was added to the server's times; absent if its clock was not checked. */
   readonly shiftMs?: number;
   /** The slots at its start, and their changes. */

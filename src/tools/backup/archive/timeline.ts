@@ -6,6 +6,7 @@ import { type Catalog, catalogOf, type Run } from "./catalog.ts";
 import {
   CHAINS,
   isIdle,
+  type SegmentHeader,
   type SegmentName,
   type Slots,
   streamBytes,
@@ -24,6 +25,8 @@ export interface Track extends Run {
   readonly slots: readonly Slots[];
   /** Why the chain before this one ended. */
   readonly reason: string | undefined;
+  /** What its first segment says of the source. */
+  readonly first?: Pick<SegmentHeader, "id" | "cluster">;
   /** If its clock was not checked, the replication ID and the program's time at its start. */
   readonly unchecked?: { readonly id: string; readonly programMs: number };
   /** Why the slots are unknown from a time on, if they are. */
@@ -44,14 +47,14 @@ export function haveSameSlots(a: Slots, b: Slots): boolean {
 }
 
 /** The part of a segment that the timeline needs. */
-type Changes = Pick<Track, "slots" | "reason" | "unchecked"> | Damage;
+type Changes = Pick<Track, "slots" | "reason" | "first" | "unchecked"> | Damage;
 
 function readChanges(archive: Archive, name: SegmentName): Promise<Changes> {
   return archive.readSegment(name)
-    .then(({ slots, reason, id, shiftMs, sightings, start }) => {
+    .then(({ slots, reason, id, cluster, shiftMs, sightings, start }) => {
       const programMs = sightings?.[0]?.reachedMs ?? start.timeMs;
       const unchecked = shiftMs === undefined ? { id, programMs } : undefined;
-      return { slots, reason, unchecked };
+      return { slots, reason, first: { id, cluster }, unchecked };
     }, asDamage);
 }
 
@@ -84,7 +87,7 @@ async function tracksOf(
   let first = 0;
   let slots: Slots[] = [];
   let reason: string | undefined;
-  let unchecked: Track["unchecked"];
+  let opening: Pick<Track, "first" | "unchecked"> = {};
   const close = (last: number, damage: Track["damage"]): void => {
     const segments = run.segments.slice(first, last + 1);
     const { start } = segments[0];
@@ -94,7 +97,7 @@ async function tracksOf(
     );
     const holeStart = first === 0 ? run.holeStart : undefined;
     const part = { segments, start, end, snapshots, holeStart };
-    tracks.push({ ...run, ...part, slots, reason, unchecked, damage });
+    tracks.push({ ...run, ...part, ...opening, slots, reason, damage });
     [first, slots, reason] = [last + 1, [], undefined];
   };
   for (const [index, name] of run.segments.entries()) {
@@ -104,7 +107,9 @@ async function tracksOf(
       isStale ||= isIdle(name);
       close(index, { timeMs: name.start.timeMs, text: changes.message });
     } else {
-      if (index === first) unchecked = changes.unchecked;
+      if (index === first) {
+        opening = { first: changes.first, unchecked: changes.unchecked };
+      }
       reason ??= changes.reason;
       slots.push(...changes.slots.slice(index === first ? 0 : 1));
     }

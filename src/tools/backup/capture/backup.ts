@@ -10,8 +10,10 @@ import { ServerError } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
 import type { Archive } from "../archive/archive.ts";
 import type { Moment } from "../archive/objects.ts";
+import { Ownership } from "../archive/ownership.ts";
 import { planAt } from "../archive/plan.ts";
 import { prune } from "../archive/retention.ts";
+import { readTimeline } from "../archive/timeline.ts";
 import { Damage, Interrupted, StorageError } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";
 import type { Lock } from "../storage/storage.ts";
@@ -22,6 +24,7 @@ import { Problems } from "./problems.ts";
 import { type Previous, resume } from "./resumption.ts";
 import { type CaptureParts, ShardLog } from "./shard_log.ts";
 import { SnapshotUpload } from "./snapshot_upload.ts";
+import { SourceGuard } from "./source_guard.ts";
 import { type Shard, Topology } from "./topology.ts";
 import { UserLog } from "./user_log.ts";
 
@@ -50,6 +53,8 @@ export interface BackupOptions {
   readonly isContinuous: boolean;
   /** The first snapshots upload all chunks, also those that the archive has. */
   readonly isFull: boolean;
+  /** The source is taken for that of the archive, whatever it says of itself. */
+  readonly isAdopting: boolean;
   readonly intervalMs: number;
   readonly snapshotMs: number;
   readonly spoolBytes: number;
@@ -79,10 +84,17 @@ export async function backUp(
   const lock = await archive.storage.lock(randomId(parts.platform.random));
   try {
     const archiveId = await archive.create(randomId(parts.platform.random));
+    const timeline = await readTimeline(archive);
+    const guard = new SourceGuard(
+      await Ownership.read(archive, archiveId, timeline.runs),
+      parts.connect,
+    );
+    await guard.admit(shards, options.isAdopting);
     const problems = new Problems(parts);
     const { previous, clocks, programMs } = await resume(
       parts,
       archive,
+      timeline,
       shards,
       options.isContinuous,
       (text) => problems.log(text),
@@ -91,6 +103,7 @@ export async function backUp(
       ...parts,
       archive,
       archiveId,
+      guard,
       problems,
       clocks,
       programMs,
@@ -195,9 +208,8 @@ class Backup {
       // The holds of `run` stay, so that its next start continues the log.
       if (!isContinuous) await this.#holds.release();
     }
-    if (this.#restorable !== undefined) {
-      problems.log(`Backed up until ${timeText(this.#restorable.timeMs)}`);
-    } else if (!isContinuous) throw new Interrupted();
+    if (this.#restorable === undefined) throw new Interrupted();
+    problems.log(`Backed up until ${timeText(this.#restorable.timeMs)}`);
     if (!isContinuous && keepMs !== undefined) await this.#prune(keepMs);
   }
 

@@ -52,6 +52,8 @@ export class Chain {
   readonly epoch: number;
   /** The chain's times are those of the server plus this. */
   readonly shiftMs: number;
+  /** As in the header of a segment. */
+  cluster: string | undefined = undefined;
   /** The end of what has been read. */
   position: Position;
   /** The end of what has been stored. */
@@ -166,6 +168,7 @@ export class Chain {
       end: { offset, timeMs },
       hasChanges: this.#hasChanges,
       id,
+      cluster: this.cluster,
       shiftMs: this.shiftMs,
       slots: this.#slots,
       reason: this.#reason,

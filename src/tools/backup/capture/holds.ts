@@ -1,10 +1,12 @@
 /**
  * Tells every node of a shard how much of the log is stored. Replicas keep the rest too,
- * so that the log continues without a gap when one of them takes over.
+ * so that the log continues without a gap when one of them takes over. They also get the
+ * receipt by which the archive then knows them.
  */
 
 import { addressText, type Endpoint } from "../../common/address.ts";
 import { ignoreServerError } from "../../common/server.ts";
+import { receiptOf } from "../archive/ownership.ts";
 import type { CaptureParts, ShardLog } from "./shard_log.ts";
 import { SourceNode } from "./source_node.ts";
 
@@ -49,7 +51,10 @@ export class Holds {
         addresses.add(addressText(endpoint));
         this.#send(endpoint, async (node) => {
           if (chain !== undefined) {
-            await node.hold(this.#parts.archiveId, chain.stored.offset);
+            const { archiveId } = this.#parts;
+            const { id } = chain.position;
+            await node.hold(archiveId, chain.stored.offset);
+            await node.giveReceipt(archiveId, receiptOf(chain.name, id), id);
           }
           if (restorableMs === undefined) return;
           const timeMs = Math.max(0, restorableMs - (chain?.shiftMs ?? 0));

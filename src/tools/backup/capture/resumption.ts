@@ -4,7 +4,7 @@ import type { Clock } from "../../../base/interfaces.ts";
 import { ignoreServerError } from "../../common/server.ts";
 import type { Archive } from "../archive/archive.ts";
 import { epochsOf } from "../archive/epochs.ts";
-import { readTimeline, type Track } from "../archive/timeline.ts";
+import type { Timeline, Track } from "../archive/timeline.ts";
 import { disorderTexts } from "../archive/unchecked_times.ts";
 import { userVersions } from "../archive/users.ts";
 import { asDamage, Damage } from "../errors.ts";
@@ -52,11 +52,12 @@ function programClock(clock: Clock, previous: Previous): () => number {
 export async function resume(
   { platform: { clock }, connect }: Pick<BackupParts, "platform" | "connect">,
   archive: Archive,
+  timeline: Timeline,
   shards: readonly Shard[],
   isContinuous: boolean,
   log: Log,
 ): Promise<Resumption> {
-  const last = epochsOf(await readTimeline(archive)).at(-1);
+  const last = epochsOf(timeline).at(-1);
   const users = (await userVersions(archive)).at(-1);
   const previous = new Map<string, Chain | string>();
   for (const { id } of isContinuous ? shards : []) {

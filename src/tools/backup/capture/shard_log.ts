@@ -16,12 +16,14 @@ import {
   type Segment,
   segmentName,
 } from "../archive/objects.ts";
+import { receiptOf } from "../archive/ownership.ts";
 import type { BackupParts } from "../parts.ts";
 import { IDLE_MS_MAX } from "../storage/storage.ts";
 import { shardText } from "../words.ts";
 import { Chain } from "./chain.ts";
 import type { Clocks } from "./clocks.ts";
 import type { Problems } from "./problems.ts";
+import type { SourceGuard } from "./source_guard.ts";
 import { SourceNode } from "./source_node.ts";
 import type { Shard } from "./topology.ts";
 
@@ -38,6 +40,7 @@ const MARK_MEMORY_BYTES = 4 * MARK_BYTES;
 export interface CaptureParts extends BackupParts {
   readonly archive: Archive;
   readonly archiveId: string;
+  readonly guard: SourceGuard;
   readonly problems: Problems;
   readonly clocks: Clocks;
   /** Unix time by a clock that never steps, for the sightings of all shards. */
@@ -66,6 +69,8 @@ export class ShardLog {
   readonly #reading: string;
   #reason: string | undefined;
   #node: SourceNode | undefined = undefined;
+  /** The receipt that `#node` was given last. */
+  #receipt = "";
   #queue: { readonly chain: Chain; readonly segment: Segment }[] = [];
   #sealedMs = -Infinity;
   #isStopped = false;
@@ -122,6 +127,7 @@ export class ShardLog {
     const { clocks, connect } = this.#parts;
     const { id, master } = this.shard;
     const node = this.#node = new SourceNode(master, connect);
+    this.#receipt = "";
     await clocks.read(id, node);
     if (this.chain?.epoch !== clocks.epoch) return node;
     if (Math.abs(clocks.shiftOf(id) - this.chain.shiftMs) > SKEW_MS_MAX) {
@@ -131,8 +137,9 @@ export class ShardLog {
   }
 
   async #beginChain(node: SourceNode): Promise<Chain> {
-    const { archiveId, clocks, platform, programMs } = this.#parts;
+    const { archiveId, clocks, guard, platform, programMs } = this.#parts;
     const shard = this.shard.id;
+    await guard.confirm({ ...this.shard, master: node.server.endpoint });
     const askedMs = programMs();
     const { id, offset, timeMs: serverMs } = await node.begin(archiveId);
     clocks.observe(shard, { serverMs, askedMs, answeredMs: programMs() });
@@ -147,7 +154,7 @@ export class ShardLog {
 
   /** Reads one piece; true if there is more to read at once. */
   async #read(): Promise<boolean> {
-    const { clocks, programMs } = this.#parts;
+    const { clocks, guard, programMs } = this.#parts;
     const node = this.#node ?? await this.#connect();
     if (this.chain === undefined && this.#isStopped) return false;
     const chain = this.chain ??= await this.#beginChain(node);
@@ -159,6 +166,11 @@ export class ShardLog {
     else {
       const reading = { serverMs: piece.end.timeMs, askedMs, answeredMs };
       clocks.observe(this.shard.id, reading, piece.remainingBytes === 0);
+      const receipt = receiptOf(chain.name, piece.end.id);
+      if (receipt !== this.#receipt) {
+        await guard.record(node, chain, piece.end.id);
+      }
+      this.#receipt = receipt;
     }
     if (chain.epoch !== clocks.epoch) {
       this.#endChain(clocks.reason ?? "a clock jumped");

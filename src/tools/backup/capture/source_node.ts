@@ -2,7 +2,7 @@
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import { RespError, type RespReply } from "../../../base/resp/client.ts";
-import type { Endpoint } from "../../common/address.ts";
+import { addressText, type Endpoint } from "../../common/address.ts";
 import {
   byteStringOf,
   byteStringsOf,
@@ -17,6 +17,7 @@ import {
   type Slots,
   type SnapshotFile,
 } from "../archive/objects.ts";
+import type { Ancestor, Candidate } from "../archive/ownership.ts";
 import { encodeName } from "../archive/stored_names.ts";
 
 type Replies = readonly RespReply[];
@@ -84,6 +85,14 @@ function definitionsIn(reply: RespReply): Definitions {
   };
 }
 
+/** For `catch`: undefined if the server lacks a subcommand. */
+function ifUnknown(error: unknown): undefined {
+  if (
+    error instanceof ServerError && /unknown subcommand/i.test(error.message)
+  ) return undefined;
+  throw error;
+}
+
 /** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
 export class SourceNode {
   readonly server: Server;
@@ -119,6 +128,48 @@ export class SourceNode {
       replicas: (replicas as Replies).map(byteStringsOf).map(endpointOf),
       shards: (shards as Replies).map(byteStringsOf),
     };
+  }
+
+  /** What identifies the node, and whether it descends from a backup. */
+  async candidate(
+    ancestor: Ancestor,
+  ): Promise<Candidate> {
+    const address = addressText(this.server.endpoint);
+    const shards = (await this.status()).shards.map(([id]) => id);
+    const reply = await this.#call(
+      "LINEAGE",
+      ancestor.id,
+      ancestor.offset,
+      ancestor.cluster,
+    ).catch(ifUnknown);
+    if (reply === undefined) return { address, shards, lineage: undefined };
+    const [ownId, isDescendant, cluster, receipts] = reply as Replies;
+    const lineage = {
+      id: byteStringOf(ownId),
+      isDescendant: isDescendant === 1n,
+      cluster: byteStringOf(cluster),
+      receipts: new Map(
+        (receipts as Replies).map(byteStringsOf).map((
+          [name, ...own],
+        ) => [name, own]),
+      ),
+    };
+    return { address, shards, lineage };
+  }
+
+  /**
+   * Has the node keep a receipt. Resolves to false if its data do not come from the history
+   * of `id`, and to undefined for a release without receipts.
+   */
+  async giveReceipt(
+    archiveId: string,
+    receipt: string,
+    id = "*",
+  ): Promise<boolean | undefined> {
+    const reply = await this.#call("RECEIPT", archiveId, receipt, id).catch(
+      ifUnknown,
+    );
+    return reply === undefined ? undefined : reply === 1n;
   }
 
   async begin(archiveId: string): Promise<Position> {

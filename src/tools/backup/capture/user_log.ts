@@ -37,8 +37,9 @@ export class UserLog {
   }
 
   /** Stores the users of a shard's master, unless they are the latest in the archive. */
-  async update({ id, master }: Shard): Promise<void> {
-    const { archive, clocks } = this.#parts;
+  async update(shard: Shard): Promise<void> {
+    const { id, master } = shard;
+    const { archive, clocks, guard } = this.#parts;
     const node = this.#nodeAt(master);
     const isFirst = this.#stored === undefined;
     const stored = this.#stored ??= await this.#readLatest();
@@ -51,6 +52,7 @@ export class UserLog {
     }
     const text = JSON.stringify(users);
     if (text === stored.text) return;
+    await guard.confirm(shard);
     const timeMs = Math.max(serverMs + clocks.shiftOf(id), this.changedMs + 1);
     const version = { epoch: clocks.epoch, timeMs, text };
     await archive.writeUsers(version, users);

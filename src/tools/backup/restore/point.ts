@@ -9,14 +9,19 @@ import {
   SKEW_MS_MAX,
 } from "../archive/epochs.ts";
 import { gapReasons, holeText, orphanTexts } from "../archive/gaps.ts";
-import type { Moment } from "../archive/objects.ts";
+import { epochOf, type Moment } from "../archive/objects.ts";
+import { isNamed, originLines, originsOf } from "../archive/origins.ts";
 import {
   planAt,
   type ShardPoint,
   shardsAt,
   type Source,
 } from "../archive/plan.ts";
-import { readTimeline } from "../archive/timeline.ts";
+import {
+  readTimeline,
+  type Timeline,
+  type Track,
+} from "../archive/timeline.ts";
 import { disorderTexts, jumpTexts } from "../archive/unchecked_times.ts";
 import { Refusal } from "../errors.ts";
 import { windowLines } from "../inspect.ts";
@@ -31,6 +36,8 @@ export interface WantedPoint {
   readonly shard: string | undefined;
   /** The only epoch to look in. */
   readonly epoch: number | undefined;
+  /** The only origin to look at, by an address or the ID of a shard. */
+  readonly source: string | undefined;
 }
 
 /** A point that can be restored. */
@@ -126,6 +133,7 @@ async function toLogEnds(
 async function latest(
   archive: Archive,
   epochs: readonly Epoch[],
+  all: readonly Track[],
   nowMs: number,
 ): Promise<ChosenPoint> {
   const epoch = latestOf(epochs);
@@ -160,7 +168,9 @@ async function latest(
   }
   const point = await toLogEnds(archive, epochs, pointIn(epochs, epoch, endMs));
   // Unless a later backup has begun, the last users are this one's.
-  const isLast = epoch.runs.every(({ start }) => start.timeMs <= endMs);
+  const isLast = all.every(({ chain, start }) =>
+    epochOf(chain) !== epoch.epoch || start.timeMs <= endMs
+  );
   const moment = { ...point.moment, timeMs: isLast ? Infinity : endMs };
   return { ...point, moment, notes };
 }
@@ -213,14 +223,42 @@ async function atOffset(
   return { ...point, sources, shards: point.shards.map(pin) };
 }
 
-/** Rejects with `Refusal` if the archive cannot restore the point. */
+/** The part of a timeline that has the origin which `--source` names. */
+async function ofSource(
+  archive: Archive,
+  timeline: Timeline,
+  source: string,
+): Promise<Timeline> {
+  const origins = await originsOf(archive, timeline.runs);
+  const named = origins.filter((one) => isNamed(one, source));
+  if (named.length !== 1) {
+    const problem = named.length === 0
+      ? `The archive has no backup of ${source}.`
+      : `Several sources had the address ${source}. For a cluster, give --source the ID of a shard.`;
+    throw new Refusal([problem, ...originLines(origins)].join("\n"));
+  }
+  const chains = new Set(named[0].tracks.map(({ chain }) => chain));
+  const isOwn = ({ chain }: { chain: string }): boolean => chains.has(chain);
+  const { runs, segments, snapshots } = timeline;
+  return {
+    runs: runs.filter(isOwn),
+    segments: segments.filter(isOwn),
+    snapshots: snapshots.filter(isOwn),
+  };
+}
+
+/** Resolves to the point, and the tracks among which it was sought. Rejects with `Refusal` if the archive cannot restore it. */
 export async function choosePoint(
   archive: Archive,
   wanted: WantedPoint,
   nowMs: number,
-): Promise<ChosenPoint> {
+): Promise<ChosenPoint & { readonly tracks: readonly Track[] }> {
   await archive.expect();
-  const all = epochsOf(await readTimeline(archive));
+  const whole = await readTimeline(archive);
+  const timeline = wanted.source === undefined
+    ? whole
+    : await ofSource(archive, whole, wanted.source);
+  const all = epochsOf(timeline);
   if (all.length === 0) throw refusal(all, "Cannot restore.");
   const { timeMs, offset, epoch } = wanted;
   const epochs = all.filter((one) =>
@@ -229,10 +267,10 @@ export async function choosePoint(
   if (epochs.length === 0) {
     throw refusal(all, `The archive has no epoch ${epoch}.`);
   }
-  if (offset !== undefined) {
-    return await atOffset(archive, epochs, wanted, offset);
-  }
-  return timeMs === undefined
-    ? await latest(archive, epochs, nowMs)
+  const point = offset !== undefined
+    ? await atOffset(archive, epochs, wanted, offset)
+    : timeMs === undefined
+    ? await latest(archive, epochs, whole.runs, nowMs)
     : await atTime(archive, epochs, timeMs);
+  return { ...point, tracks: timeline.runs };
 }

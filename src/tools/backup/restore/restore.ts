@@ -4,6 +4,8 @@ import type { Endpoint } from "../../common/address.ts";
 import { count } from "../../common/words.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { Archive } from "../archive/archive.ts";
+import { Ownership } from "../archive/ownership.ts";
+import { SECONDARY } from "../archive/plan.ts";
 import { Omissions } from "../errors.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
 import { timeText } from "../words.ts";
@@ -12,6 +14,7 @@ import { choosePoint, type ChosenPoint, type WantedPoint } from "./point.ts";
 import { omissionsOf, preflight } from "./preflight.ts";
 import { type Part, Staging } from "./staging.ts";
 import { findTarget, Target, type Totals } from "./target.ts";
+import { checkIdentity, giveReceipts } from "./target_identity.ts";
 import { checkUsers, restoreUsers, usersToRestore } from "./users.ts";
 
 const SEARCHING = "Searching the logs for cross-shard transactions";
@@ -108,6 +111,11 @@ export async function restore(
   const chosen = archive &&
     await choosePoint(archive, options, parts.platform.clock.nowMs());
   const cluster = await findTarget(parts, to, isReplacing);
+  const ownership = archive &&
+    await Ownership.read(archive, (await archive.readId())!, chosen!.tracks);
+  if (ownership !== undefined && options.source === undefined) {
+    await checkIdentity(archive!, ownership, chosen!, cluster, parts.connect);
+  }
   const acl = options.restoresUsers
     ? await usersToRestore(archive!, chosen!.moment)
     : undefined;
@@ -132,9 +140,22 @@ export async function restore(
       throw error;
     });
     for (const line of summaryOf(totals)) screen.line(line);
+    if (ownership !== undefined) {
+      await giveReceipts(ownership, target.cluster, parts.connect);
+    }
+    // A slot that migrates key by key has some keys in two shards.
+    const isMigrating = archive !== undefined &&
+      staged.some(({ roles }) => roles.includes(SECONDARY));
     const omissions = new Set([
       ...omissionsOf(target, staged),
       ...totals.omissions,
+      ...totals.existing > 0 && !isMigrating
+        ? [
+          `${
+            count(totals.existing, "key")
+          } that an earlier file or a client had written already.`,
+        ]
+        : [],
       ...acl === undefined ? [] : [
         ...acl.omissions,
         ...await restoreUsers(parts, target.cluster, acl.users),
