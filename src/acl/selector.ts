@@ -276,6 +276,8 @@ export class Selector {
       this.#keepRule(sub.fullName, true);
       return undefined;
     }
+    // What follows a space would be read back as another rule.
+    if (hasSpace(part)) return "syntax";
     const known = this.firstArguments.get(command.id) ?? [];
     if (!known.some((one) => equalsIgnoringCase(one, part))) known.push(part);
     this.firstArguments.set(command.id, known);
