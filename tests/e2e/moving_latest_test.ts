@@ -114,7 +114,8 @@ latestTest(
       assert.match(refused.text, new RegExp(`${name}.* does not support`));
     }
     await client.call("DEL", "a", "v", "s");
-    const text = await switchOver(aikv, valkey);
+    assert.equal((await follow(aikv, valkey, "--switch")).code, 3);
+    const text = await switchOver(aikv, valkey, "--waive", "data");
     assert.match(
       text,
       /producers .* does not preserve them[^]*1 BLESS flag[^]*Switched/,

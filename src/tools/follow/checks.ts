@@ -32,6 +32,8 @@ const COPIED_SETTINGS = [
 const TYPE_DEFAULTS = /^(?:bf|cf|ts)-(?!num-threads|libmr)/;
 /** Redis 8.12 replicates JSON writes without the paths that this option has created for them. */
 const DEEP_PATHS = "json-auto-create-deep-paths";
+/** The line of `ACL LIST` for a default user that is disabled or has a password. */
+const LOCKED_DEFAULT_USER = /^user default (off|.* #[\da-f]{64})( |$)/;
 const NOTHING: Found = [];
 
 /** Results of all checks, the gravest first. */
@@ -173,12 +175,15 @@ function checkReplacing(
     : NOTHING;
 }
 
-/** Keys that would be lost. */
+/** Keys and functions that would be lost. */
 export function checkKeys(to: Info, { isReplacing }: MovingOptions): Found {
-  if (to.keys === 0 || isReplacing) return NOTHING;
+  const libraries = to.number("number_of_libraries");
+  if (to.keys + libraries === 0 || isReplacing) return NOTHING;
   return stop(
     `The new server has ${
-      count(to.keys, "key")
+      to.keys > 0
+        ? count(to.keys, "key")
+        : count(libraries, "function library", "function libraries")
     }, which replication will delete. ` +
       "To confirm, add --replace.",
   );
@@ -272,8 +277,14 @@ function checkForRedis(to: Info): Found {
 }
 
 /** Whatever a replica is not sent. Functions are part of the data. */
-export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
+export function checkSurroundings(
+  from: ServerFacts,
+  to: ServerFacts,
+  { isSwitching }: MovingOptions,
+): Found {
   const found: Finding[] = [];
+  // Until the cutover, users can still be added.
+  const atCutover = isSwitching ? { risk: "users" } as const : {};
   const nameOf = (line: string) => line.split(" ")[1];
   const known = new Set(to.users.map(nameOf));
   const missing = from.users.map(nameOf).filter((name) => !known.has(name));
@@ -283,15 +294,22 @@ export function checkSurroundings(from: ServerFacts, to: ServerFacts): Found {
       text: `ACL users missing on the new server: ${
         toText(missing.join(", "))
       }`,
+      ...atCutover,
     });
   }
-  found.push(...checkPermissions(from.users, from.categories, to.categories));
-  const hasPassword = ({ settings }: ServerFacts) =>
-    (settings.get("requirepass") ?? "") !== "";
-  if (hasPassword(from) && !hasPassword(to)) {
+  found.push(
+    ...checkPermissions(from.users, from.categories, to.categories, to.users)
+      .map((one) => ({ ...one, ...atCutover })),
+  );
+  const hasPassword = ({ settings, users }: ServerFacts) =>
+    (settings.get("requirepass") ?? "") !== "" ||
+    users.some((line) => LOCKED_DEFAULT_USER.test(line));
+  const isKnown = to.settings.size + to.users.length > 0;
+  if (hasPassword(from) && isKnown && !hasPassword(to)) {
     found.push({
       kind: "copy",
       text: "requirepass: the new server has no password",
+      risk: "users",
     });
   }
   if (

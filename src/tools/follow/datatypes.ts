@@ -7,7 +7,7 @@ import { DATA_TYPES } from "../../types/registry.ts";
 import type { Info } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
-import { type Found, risk } from "./finding.ts";
+import { type Found, loss, risk } from "./finding.ts";
 import { aikvHas, modulesOf } from "./modules.ts";
 
 interface Datatype {
@@ -118,10 +118,7 @@ export function checkDatatypes(
     const amount = amountOf(from);
     if (amount === undefined) return [];
     return remedy === undefined
-      ? [{
-        kind: "loss",
-        text: `${amount}: ${to.product} does not preserve them`,
-      }]
+      ? loss(`${amount}: ${to.product} does not preserve them`)
       : [{
         kind: "stop",
         text: `${amount}: ${to.product} does not support such data. ${remedy}`,
@@ -142,13 +139,14 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
     return isUsed ? risk("scripts", text) : [{ kind: "note", text }];
   }
   if (!isRedis88(other.info)) return [];
-  const loss = (condition: string): Found => [{
-    kind: other === to ? "loss" : "note",
-    text: `${STREAM_STATE} are not replicated to ${product} ${condition}`,
-  }];
-  if (aikv.lacksEval) return loss("while AiKv has no EVAL");
+  const missed = (condition: string): Found => {
+    const text =
+      `${STREAM_STATE} are not replicated to ${product} ${condition}`;
+    return other === to ? loss(text) : [{ kind: "note", text }];
+  };
+  if (aikv.lacksEval) return missed("while AiKv has no EVAL");
   return other.settings.get("repl-rdb-channel") === "no"
-    ? loss("in a full sync while it has repl-rdb-channel no")
+    ? missed("in a full sync while it has repl-rdb-channel no")
     : [];
 }
 

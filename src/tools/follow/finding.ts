@@ -24,6 +24,10 @@ export function stop(text: string): Found {
   return [{ kind: "stop", text }];
 }
 
+export function loss(text: string): Found {
+  return [{ kind: "loss", text, risk: "data" }];
+}
+
 export function risk(name: Risk, text: string): Found {
   return [{ kind: "risk", text, risk: name }];
 }

@@ -27,7 +27,7 @@ export function needsSkipOption(
 
 /**
  * Compares the indexes of two sides that are in sync. Resolves to the reason not to switch,
- * if there is one and it is not waived. A Redis is sent no indexes, which the checks report.
+ * if there is one and it is not waived. A Redis is sent no indexes, so they must be created there.
  */
 export async function compareIndexes(
   { screen, sleep }: Pick<MovingParts, "screen" | "sleep">,
@@ -37,7 +37,7 @@ export async function compareIndexes(
 ): Promise<string | undefined> {
   const info = await from.info();
   const hasSearch = info.isAikv || modulesOf(info).includes("search");
-  if (!hasSearch || !(await to.info()).isAikv) return undefined;
+  if (!hasSearch) return undefined;
   let problem: string;
   try {
     let missing = await missingIndexes(from, to);
@@ -54,7 +54,9 @@ export async function compareIndexes(
     if (!(error instanceof ServerError) || error.isAbsence) throw error;
     problem = `The search indexes cannot be compared: ${error.message}.`;
     // The definitions of an AiKv need no translation, so this alone is no reason to stop.
-    if (info.isAikv) return void screen.line(problem);
+    if (info.isAikv && (await to.info()).isAikv) {
+      return void screen.line(problem);
+    }
   }
   if (isWaived(options, "indexes")) {
     return void screen.line(`${problem} (waived)`);

@@ -6,7 +6,7 @@
 import type { Server } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
-import type { Found } from "./finding.ts";
+import { type Found, loss } from "./finding.ts";
 
 const SETTING = "json-export-format";
 const MODULE_FORMAT = "redisjson";
@@ -60,9 +60,7 @@ export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
   const amount = isOnDisk
     ? "JSON documents, if any"
     : count(documents, "JSON document");
-  return [{
-    kind: "loss",
-    text:
-      `${amount}: converted to strings of JSON text, accessible with GET and SET`,
-  }];
+  return loss(
+    `${amount}: converted to strings of JSON text, accessible with GET and SET`,
+  );
 }

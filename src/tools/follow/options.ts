@@ -10,12 +10,14 @@ import {
 /** Names of the warnings that `--waive` takes. */
 export const RISKS = [
   "compactions",
+  "data",
   "defaults",
   "indexes",
   "memory",
   "modules",
   "scripts",
   "sentinel",
+  "users",
   "version",
   "writable-replica",
 ] as const;

@@ -1,6 +1,6 @@
 /** Finds ACL users whose rules would mean something else, because commands have other categories. */
 
-import { lowerCase, toText } from "../../base/byte_string.ts";
+import { type ByteString, lowerCase, toText } from "../../base/byte_string.ts";
 import type { RespReply } from "../../base/resp/client.ts";
 import {
   byteStringOf,
@@ -43,24 +43,33 @@ function allows(
   );
 }
 
-/** @param users the old server's lines of `ACL LIST` */
+/** The rules about commands in a line of `ACL LIST`, by selector. */
+function selectorsOf(line: ByteString): string[][] {
+  return lowerCase(line.split(" ").slice(2).join(" ")).split(" (")
+    .map((text) => text.match(/(?<= |^)[+-][^ )]+/g) ?? []);
+}
+
+/**
+ * @param users the old server's lines of `ACL LIST`
+ * @param copies those of the new server
+ */
 export function checkPermissions(
   users: readonly string[],
   from: Categories = new Map(),
   to: Categories = new Map(),
+  copies: readonly string[] = [],
 ): Found {
   const differing = [...from.keys()].filter((name) =>
     to.has(name) && `${from.get(name)}` !== `${to.get(name)}`
   ).sort();
   const usersByRules = new Map<string, string[]>();
   for (const line of users) {
-    const [, user, ...words] = line.split(" ");
-    const selectors = lowerCase(words.join(" ")).split(" (")
-      .map((text) => text.match(/(?<= |^)[+-][^ )]+/g) ?? []);
+    const user = line.split(" ")[1];
+    const copy = copies.find((one) => one.split(" ")[1] === user) ?? line;
+    const [old, fresh] = [line, copy].map(selectorsOf);
     const rules = differing.flatMap((name) => {
-      const [before, after] = [from, to].map((one) =>
-        allows(selectors, name, one.get(name)!)
-      );
+      const before = allows(old, name, from.get(name)!);
+      const after = allows(fresh, name, to.get(name)!);
       return before === after ? [] : `${before ? "+" : "-"}${name}`;
     }).join(" ");
     if (rules !== "") {

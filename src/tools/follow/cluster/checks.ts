@@ -29,7 +29,7 @@ export function checkClusters(
     ...checkData(from, to),
     ...checkDocuments(from, to),
     ...checkDatatypes(from, to),
-    ...checkSurroundings(from, to),
+    ...checkSurroundings(from, to, options),
   ];
   return found.map(ofCluster)
     .toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));

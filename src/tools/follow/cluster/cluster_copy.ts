@@ -11,6 +11,7 @@ import {
   byteStringOf,
   ignoreServerError,
   type Server,
+  ServerError,
 } from "../../common/server.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
@@ -19,6 +20,8 @@ import {
   type Definition,
   definitionsOf,
 } from "../../common/cluster/definitions.ts";
+import type { Risk } from "../options.ts";
+import { copyBlessings } from "./blessings.ts";
 import { copyLibraries, librariesOf } from "./functions.ts";
 import type { Order } from "./orders.ts";
 import type { CopySettings } from "./shard/context.ts";
@@ -58,12 +61,15 @@ export class ClusterCopy {
   readonly #haveFunctions = new Set<string>();
   /** Search definitions from a Redis that the target has not been sent. */
   readonly #definitions: Definition[] = [];
+  /** The problems with search definitions that the target has refused. */
+  #refusals: string[] = [];
+  readonly #omissions = new Map<string, readonly Risk[]>();
+  /** The last task that copies functions and definitions. */
+  #turn: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   #crash: unknown = undefined;
   /** The latest reason why something does not get on by itself. */
   problem: string | undefined = undefined;
-  /** Search definitions that the target has refused. The keys are copied all the same. */
-  readonly warnings = new Set<string>();
 
   private constructor(options: CopyOptions, kinds: CommandKinds) {
     this.#options = options;
@@ -102,7 +108,7 @@ export class ClusterCopy {
       },
       onConfusion: () => this.#signal.notify(),
       onProblem: (problem) => this.problem = problem,
-      onWarning: (text) => this.warnings.add(text),
+      onOmission: (text, ...risks) => this.#omissions.set(text, risks),
       onCrash: (error) => {
         this.#crash = error;
         this.#signal.notify();
@@ -122,7 +128,7 @@ export class ClusterCopy {
   async run(): Promise<void> {
     const { from, to, clock } = this.#options;
     // An index with SKIPINITIALSCAN would miss the keys that arrive before it.
-    await this.#copyDefinitions();
+    await this.#copyDefinitions("ask");
     while (!this.#isClosed) {
       const startMs = clock.monotonicMs();
       await Promise.all(
@@ -132,8 +138,10 @@ export class ClusterCopy {
       await this.target.maintain();
       this.shards.update();
       for (const follower of this.shards.followers) follower.cron();
-      await this.#copyFunctions();
-      await this.#copyDefinitions();
+      await this.#inTurn(async () => {
+        await this.#copyFunctions();
+        await this.#copyDefinitions("ask");
+      });
       if (this.#crash !== undefined) throw this.#crash;
       await this.#signal.wait(PERIOD_MS);
       const restMs = PERIOD_MS_MIN - (clock.monotonicMs() - startMs);
@@ -158,20 +166,59 @@ export class ClusterCopy {
     for (const { id } of copied.keys()) have.add(id);
   }
 
-  /** An AiKv is asked for its search definitions. Those of a Redis come in its snapshot and stream. */
-  async #copyDefinitions(): Promise<void> {
+  /**
+   * An AiKv is asked for its search definitions. Those of a Redis come in its snapshot and stream.
+   *
+   * @param how `ask` gives up on a node that fails or is slow, and `tell` rejects
+   */
+  async #copyDefinitions(how: "ask" | "tell"): Promise<void> {
     const { from, to, isAikv } = this.#options;
     const [wanted] = isAikv
-      ? (await from.ask(from.map.masters.slice(0, 1), definitionsOf)).values()
+      ? (await from[how](from.map.masters.slice(0, 1), definitionsOf)).values()
       : [];
     if (wanted === undefined && this.#definitions.length === 0) return;
-    await to.ask(to.map.masters.slice(0, 1), async (server) => {
-      const warn = (problems: readonly string[]): void =>
-        problems.forEach((problem) => this.warnings.add(problem));
-      if (wanted !== undefined) warn(await copyDefinitions(wanted, server));
+    await to[how](to.map.masters.slice(0, 1), async (server) => {
+      if (wanted !== undefined) {
+        this.#refusals = await copyDefinitions(wanted, server);
+      }
       // One at a time, so that none that has been answered is sent again.
       for (const queue = this.#definitions; queue.length > 0; queue.shift()) {
-        warn(await define(server, [queue[0]]));
+        this.#refusals.push(...await define(server, [queue[0]]));
+      }
+    });
+  }
+
+  #inTurn<Result>(task: () => Promise<Result>): Promise<Result> {
+    const done = this.#turn.then(task);
+    this.#turn = done.catch(() => {});
+    return done;
+  }
+
+  /** What the target lacks, with the warnings of which any accepts that. The keys are copied all the same. */
+  get omissions(): ReadonlyMap<string, readonly Risk[]> {
+    return new Map([
+      ...this.#omissions,
+      ...this.#refusals.map((text) => [text, ["indexes"]] as const),
+    ]);
+  }
+
+  /** Copies what lags behind the keys, once writes are paused. Resolves to what a server has refused, and rejects with `ServerError` if one is gone. */
+  finish(): Promise<string | undefined> {
+    const { from, to } = this.#options;
+    return this.#inTurn(async () => {
+      await this.#copyDefinitions("tell");
+      try {
+        const [libraries] =
+          (await from.tell(from.map.masters.slice(0, 1), librariesOf)).values();
+        // One at a time, because a node may pass the change on to the others.
+        for (const master of to.map.masters) {
+          await to.tell([master], (server) => copyLibraries(libraries, server));
+        }
+        await copyBlessings(from, to);
+        return undefined;
+      } catch (error) {
+        if (!(error instanceof ServerError) || error.isAbsence) throw error;
+        return `Functions or BLESS flags were not copied: ${error.message}`;
       }
     });
   }

@@ -12,7 +12,7 @@ import { datatypeNotes, formOf } from "../datatypes.ts";
 import type { Finding } from "../finding.ts";
 import { tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
-import type { MovingOptions } from "../options.ts";
+import { isWaived, type MovingOptions, type Risk } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
@@ -203,12 +203,12 @@ class ClusterMove {
     const figures = new ClusterFigures(this.#from, copy.shards, clock);
     const progress = new ClusterProgress();
     let wasInSync = false;
-    let shownWarnings = 0;
+    const shown = new Set<string>();
     for (; !isInterrupted(); await sleep(POLL_MS)) {
       if (copy.problem !== undefined) throw new ServerError(copy.problem);
-      for (const warning of [...copy.warnings].slice(shownWarnings)) {
-        screen.line(`Warning: ${warning}`);
-        shownWarnings++;
+      for (const text of copy.omissions.keys()) {
+        if (!shown.has(text)) screen.line(`Warning: ${text}`);
+        shown.add(text);
       }
       const shards = await figures.ask();
       const isSettled = this.#from.map.movingSlots === 0 &&
@@ -229,7 +229,8 @@ class ClusterMove {
         screen.line(text);
         return await this.#switch(copy, holdMs, (line) => screen.line(line));
       }
-      const problem = await this.#compareIndexes();
+      const problem = await this.#compareIndexes() ??
+        this.#unwaived(copy.omissions);
       if (problem !== undefined) {
         screen.line(`${text} It is not safe to switch. ${problem}`);
         if (endsInSync) return EXIT.notSwitched;
@@ -265,6 +266,29 @@ class ClusterMove {
     }
   }
 
+  /** The reason not to switch, unless the operator has accepted all that is left out. */
+  #unwaived(
+    omissions: Iterable<readonly [string, readonly Risk[]]>,
+  ): string | undefined {
+    const lines = [...omissions]
+      .filter(([, risks]) =>
+        !risks.some((risk) => isWaived(this.#options, risk))
+      )
+      .map(([text, [risk]]) => `\n  - ${text} (--waive ${risk})`);
+    return lines.length === 0
+      ? undefined
+      : `The new cluster would lack something:${lines.join("")}`;
+  }
+
+  async #finish(copy: ClusterCopy): Promise<void> {
+    const refusal = await copy.finish();
+    const problem = this.#unwaived([
+      ...copy.omissions,
+      ...refusal === undefined ? [] : [[refusal, ["data"]] as const],
+    ]);
+    if (problem !== undefined) throw new SwitchError(problem);
+  }
+
   /** Switches as another run asks, which is told all. */
   async #obey(copy: ClusterCopy, order: Order): Promise<number> {
     const { screen, connect } = this.#parts;
@@ -293,7 +317,11 @@ class ClusterMove {
     try {
       const problem = await this.#compareIndexes();
       if (problem !== undefined) throw new SwitchError(problem);
-      heldMs = await switchClusters({ ...this.#parts, from, to, copy }, holdMs);
+      const finish = () => this.#finish(copy);
+      heldMs = await switchClusters(
+        { ...this.#parts, from, to, copy, finish },
+        holdMs,
+      );
     } catch (error) {
       if (!(error instanceof SwitchError)) throw error;
       tell(`Not switched. ${error.message}`);

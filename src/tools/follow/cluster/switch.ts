@@ -3,7 +3,8 @@
  * lost, whatever fails on the way, and never do both take writes:
  *
  * 1. The old masters hold back writes: `CLIENT PAUSE … WRITE`.
- * 2. The new cluster gets to the end of their streams, and has the same keys.
+ * 2. The new cluster gets to the end of their streams, and has the same keys, functions
+ *    and search definitions.
  * 3. The old nodes refuse writes from now on (fence.ts).
  * 4. They close their clients, so that they look for the new cluster, and hold back
  *    nothing any more.
@@ -24,6 +25,8 @@ import { fence, unfence } from "./fence.ts";
 /** A cutover of clusters, with the copy that keeps them alike. */
 export interface ClusterCutover extends Cutover<Cluster> {
   readonly copy: ClusterCopy;
+  /** Copies all but the keys, while writes are paused. Rejects if anything is left out. */
+  finish(): Promise<void>;
 }
 
 const POLL_MS = 5;
@@ -79,6 +82,12 @@ async function hold(
       return await server.info();
     });
     await catchUp(cutover, ends, startMs + holdMs);
+    await cutover.finish();
+    if (clock.monotonicMs() > startMs + holdMs) {
+      throw new SwitchError(
+        "The --hold time ran out while functions and definitions were copied.",
+      );
+    }
     const copies = await targets.each((server) => server.info());
     compare(ends, copies);
     checkDisks(copies);

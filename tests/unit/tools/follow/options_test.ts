@@ -78,6 +78,6 @@ Deno.test("a command line that cannot be understood says why, without passwords"
 Deno.test("--waive takes only names of warnings", () => {
   assert.throws(
     () => parse("--from a --to b --waive all"),
-    /one of compactions, defaults, indexes, /,
+    /one of compactions, data, defaults, indexes, /,
   );
 });

@@ -7,6 +7,7 @@ import type { Definition } from "../../../common/cluster/definitions.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
 import type { Intake } from "../../../common/cluster/intake.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";
+import type { Risk } from "../../options.ts";
 import type { Target } from "../target/target.ts";
 import type { Times } from "./dispatcher.ts";
 import type { Doubts } from "./doubts.ts";
@@ -48,7 +49,7 @@ export interface CopyContext extends CopySettings {
   /** Something does not get on by itself. */
   onProblem(problem: string): void;
   /** The target will differ from the source. */
-  onWarning(text: string): void;
+  onOmission(text: string, ...risks: Risk[]): void;
 }
 
 /** That, and the state of one shard. */

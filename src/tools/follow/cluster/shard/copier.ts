@@ -197,7 +197,7 @@ export class Copier {
     keys: readonly DoubtfulKey[],
     isFinal: boolean,
   ): Promise<void> {
-    const { doubts, writes, isAikv, form, onWarning } = this.#context;
+    const { doubts, writes, isAikv, form, onOmission } = this.#context;
     // AiKv's DUMP includes compaction rules, and Redis's does not.
     const dumpsRules = isAikv || form !== undefined;
     const family = await readFamily(source, keys, this.#context.onRefusal);
@@ -213,7 +213,7 @@ export class Copier {
     for (const { key, name, links } of members) {
       for (const { destination } of links.rules) {
         if (keySlot(toBytes(destination)) === key.slot) continue;
-        onWarning(brokenRuleText(name, destination));
+        onOmission(brokenRuleText(name, destination), "compactions");
       }
       if (dumpsRules || !sent.has(name)) continue;
       const rules = links.rules.filter((rule) => sent.has(rule.destination));

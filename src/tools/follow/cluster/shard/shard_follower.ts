@@ -208,7 +208,11 @@ export class ShardFollower {
       loader.finish();
       reader.definitions.forEach(this.#context.onDefinition);
       for (const omission of reader.omissions) {
-        this.#context.onWarning(`Not copied: ${omission}`);
+        this.#context.onOmission(
+          `Not copied: ${omission}`,
+          "indexes",
+          "modules",
+        );
       }
     } catch (error) {
       this.doubts.restart(true);
