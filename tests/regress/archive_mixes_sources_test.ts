@@ -272,6 +272,32 @@ siteTest(
 );
 
 siteTest(
+  "two servers that had one address in such an archive are told apart by their histories",
+  async (site) => {
+    const a = await site.server("a");
+    await site.backUp(a);
+    await a.call("SET", "later", 1);
+    await site.world.run(1500);
+    a.kill();
+    const disk = a.files;
+    a.forget();
+    await a.start();
+    await a.call("SET", "owner", "b");
+    await site.backUp(a, 0, "--adopt");
+    await site.age();
+    a.kill();
+    a.files = disk;
+    a.files.remove("dump.rdb.archives");
+    await a.start();
+    const [, time] = /own log ends at (\S+)\./.exec(
+      await site.restore(a, REFUSED),
+    );
+    await site.restore(a, 0, "--time", time);
+    assert.equal(await ownerOf(a), "a");
+  },
+);
+
+siteTest(
   "a cluster keeps its archive when all its shards are replaced, and another is refused",
   async (site) => {
     const { world, machine } = site;

@@ -17,6 +17,7 @@ import {
 import type { Track } from "../archive/timeline.ts";
 import { SourceNode } from "../capture/source_node.ts";
 import { Refusal } from "../errors.ts";
+import { timeText } from "../words.ts";
 import type { ChosenPoint } from "./point.ts";
 
 function askMasters<Answer>(
@@ -34,14 +35,31 @@ function askMasters<Answer>(
   }));
 }
 
+/** A master of the target. */
+interface Node extends Candidate {
+  /** Its replication ID, and the one before its last restart or promotion. */
+  readonly ids: readonly string[];
+}
+
+async function describe(
+  node: SourceNode,
+  { ancestor }: Ownership,
+): Promise<Node> {
+  const info = await node.server.info();
+  const ids = ["master_replid", "master_replid2"].map((name) => info.get(name));
+  // A Redis has no ARCHIVE command.
+  const unknown = { address: undefined, shards: [], lineage: undefined };
+  return { ...await node.candidate(ancestor).catch(ifRefused(unknown)), ids };
+}
+
 /** Whether a node was backed up in a track, rather than restored from it. */
 function wasArchivedIn(
-  { shards, lineage }: Candidate,
+  { shards, lineage, ids }: Node,
   archiveId: string,
   track: Track,
 ): boolean {
   return shards.includes(track.shard) ||
-    lineage !== undefined && lineage.id === track.first?.id ||
+    ids.some((id) => id === track.first?.id) ||
     (lineage?.receipts.get(archiveId) ?? []).some((one) =>
       one.startsWith(receiptOf(track.chain, ""))
     );
@@ -61,17 +79,17 @@ export async function checkIdentity(
   connect: Connect,
 ): Promise<void> {
   const { archiveId, ancestor } = ownership;
-  // A Redis has no ARCHIVE command.
-  const nodes = (await askMasters(
+  const nodes = await askMasters(
     cluster,
     connect,
-    (node) => node.candidate(ancestor).catch(ifRefused([])),
-  )).flat();
+    (node) => describe(node, ownership),
+  );
   const ownIndex = tracks.findLastIndex((track) =>
     nodes.some((node) => wasArchivedIn(node, archiveId, track))
   );
   // Against such evidence, an address counts for nothing.
   const isSource = nodes.some((node) =>
+    (node.lineage === undefined && node.ids.includes(ancestor.id)) ||
     ownership.admits(ownIndex < 0 ? node : { ...node, address: undefined })
   );
   const archives = nodes.flatMap(({ lineage }) => [...lineage?.receipts ?? []]);
@@ -81,7 +99,11 @@ export async function checkIdentity(
   const refuse = async (problem: string): Promise<never> => {
     const lines = originLines(await originsOf(archive, tracks));
     const advice =
-      "Name the one whose data you want with --source. Nothing was changed.";
+      "Choose the data that you want with --source, and --time if sources share an address. Nothing was changed.";
+    const own = tracks[ownIndex];
+    if (own !== undefined) {
+      lines.push(`The target's own log ends at ${timeText(own.end.timeMs)}.`);
+    }
     throw new Refusal([problem, ...lines, advice].join("\n"));
   };
   if (tracks.some(({ first }) => first?.cluster === undefined)) {

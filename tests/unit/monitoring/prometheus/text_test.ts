@@ -44,5 +44,5 @@ Deno.test("labels hold any bytes, and end where they should", () => {
   const value = fromText('é"\\') + "\xff\n";
   text.add("a", "gauge", "An a.", [{ labels: labels({ b: value }), value: 1 }]);
   const line = text.toString().split("\n")[2];
-  assert.equal(line, 'a{b="é\\"\\\\\ufffd\\n"} 1');
+  assert.equal(line, 'a{b="%C3%A9\\"\\\\%FF\\n"} 1');
 });
