@@ -11,6 +11,7 @@
  */
 
 import {
+  decodeText,
   fromBytes,
   fromText,
   toBytes,
@@ -129,7 +130,7 @@ export class ClusterFolder {
         `No cluster found in ${this.path}. Use --dir to specify its directory.`,
       );
     }
-    const text = toText(fromBytes(this.#files.readFile(this.#factsPath)));
+    const text = decodeText(this.#files.readFile(this.#factsPath)) ?? "";
     const { format, nodes, replicas, joined, removed } = parseObject(text);
     const isSound = [nodes, replicas, joined].every(Number.isInteger);
     if (isSound && format === FORMAT) return { nodes, replicas, joined };

@@ -9,12 +9,7 @@
  * ```
  */
 
-import {
-  fromBytes,
-  fromText,
-  toBytes,
-  toText,
-} from "../../base/byte_string.ts";
+import { decodeText, fromText, toBytes } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import {
@@ -97,7 +92,7 @@ export class MachineFolder {
         `aikv-cluster serve has not run in ${this.path}. Use --dir to specify its directory.`,
       );
     }
-    const text = toText(fromBytes(this.#files.readFile(this.#factsPath)));
+    const text = decodeText(this.#files.readFile(this.#factsPath)) ?? "";
     const { format, ...facts } = parseObject(text);
     const isSound = format === FORMAT &&
       [[facts.own], facts.machines, facts.leaving].every((list) =>
