@@ -148,16 +148,34 @@ siteTest(
     await site.restart(seen);
     await site.restart(seen);
     const successor = await site.replicaOf(seen, "successor");
-    await site.finish(
-      site.machine.startFollow(
-        "--from",
-        seen.host,
-        "--to",
-        successor.host,
-        "--switch",
-      ),
+    await seen.call("FAILOVER");
+    await site.world.until(
+      "the roles are swapped",
+      async () => await seen.info("master_link_status") === "up",
     );
     await site.backUp(successor);
+
+    let last = successor;
+    await site.restart(last);
+    await site.restart(last);
+    for (
+      const next of [
+        await site.world.start("next", SETTINGS),
+        ...await startCluster(site.world, 1),
+      ]
+    ) {
+      await site.finish(
+        site.machine.startFollow(
+          "--from",
+          last.host,
+          "--to",
+          next.host,
+          "--switch",
+        ),
+      );
+      last.kill();
+      await site.backUp(last = next);
+    }
 
     const fresh = await site.world.start("fresh", SETTINGS);
     await site.restore(fresh);

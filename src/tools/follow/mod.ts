@@ -30,6 +30,7 @@ import {
 import type { MovingOptions } from "./options.ts";
 import { EXIT, type MovingParts } from "./parts.ts";
 import { Progress, type Standing } from "./progress.ts";
+import { passReceipts } from "./receipts.ts";
 import { SwitchError, switchOver } from "./switch.ts";
 
 export { parseOptions, USAGE } from "./options.ts";
@@ -284,6 +285,7 @@ class Move {
         Math.ceil(heldMs)
       } ms.`,
     );
+    await passReceipts(from, to);
     await this.#confirmWayBack(address);
     await this.#remember(to, "");
     await this.#remember(

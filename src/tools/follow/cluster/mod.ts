@@ -14,6 +14,7 @@ import { tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import { isWaived, type MovingOptions, type Risk } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
+import { passReceipts } from "../receipts.ts";
 import { SwitchError } from "../switch.ts";
 import { checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "../../common/cluster/cluster.ts";
@@ -326,6 +327,17 @@ class ClusterMove {
       if (!(error instanceof SwitchError)) throw error;
       tell(`Not switched. ${error.message}`);
       return EXIT.notSwitched;
+    }
+    // One master with a receipt stands for its cluster.
+    for (const master of from.map.masters) {
+      await from.ask(
+        [master],
+        (old) =>
+          to.ask(
+            to.map.masters.slice(0, 1),
+            (fresh) => passReceipts(old, fresh),
+          ),
+      );
     }
     const addresses = to.map.masters.map(({ host, port }) => `${host}:${port}`);
     tell(

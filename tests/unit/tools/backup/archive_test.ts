@@ -118,7 +118,7 @@ Deno.test("corrupt contents with a valid checksum are decoded or refused, and so
     const bytes = sealed.subarray(0, -32).with(at, byte);
     return concatenated([bytes, Uint8Array.fromHex(sha256Hex(bytes))]);
   };
-  assert.throws(() => unseal("name", resealed(7, 3)), /format version 3/);
+  assert.throws(() => unseal("name", resealed(7, 4)), /format version 4/);
   for (let round = scaled(500); round > 0; round--) {
     const bytes = resealed(
       random.integer(8, sealed.length - 33),
