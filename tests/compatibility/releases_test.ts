@@ -197,7 +197,11 @@ Deno.test("backups that 76842b24 took out of order are kept, and a new one is th
     "--adopt",
   );
   const [, time] = /Restorable: (\S+)/.exec(await archive.expect(0, "verify"));
-  await archive.expect(0, "restore", ...to, "--time", time);
+  // They were taken from two servers.
+  const [, source] = /Source: +(\S+),/.exec(
+    await archive.expect(3, "restore", ...to, "--time", time),
+  );
+  await archive.expect(0, "restore", ...to, "--time", time, "--source", source);
   assert.equal(await client.call("GET", "key"), "last");
   await archive.expect(0, "restore", ...to);
   assert.equal(await client.call("GET", "key"), "new");
