@@ -2,7 +2,7 @@
 
 import { wasm } from "./_wasm.ts";
 import { Core } from "../../src/core/mod.ts";
-import { compilePath, JsonDocuments, JsonObject } from "../../src/json/mod.ts";
+import { compilePath, JsonDocuments } from "../../src/json/mod.ts";
 
 const TEXT =
   '{"name":"Noise-cancelling Bluetooth headphones","price":99.98,"stock":25,"colors":["black","silver"],"connection":{"wireless":true,"type":"Bluetooth"}}';
@@ -23,7 +23,7 @@ function store(key: string, text: string): number {
 const members = Array.from({ length: MEMBERS }, (_, i) => `"key:${i}":${i}`);
 const small = store("small", TEXT);
 const large = store("large", `{${members.join(",")}}`);
-const patch = new JsonObject(["key:7", "key:500000", "new"], [8, null, 1]);
+const PATCH = '{"key:7":8,"key:500000":null,"new":1}';
 const tree = json.parse(bytes);
 const stock = compilePath("$.stock");
 
@@ -51,7 +51,11 @@ Deno.bench(
   () => {
     x.undoBegin();
     json.begin(false);
+    const patch = json.spanOf(
+      json.parseDocument(core.putText(PATCH), PATCH.length, false),
+    );
     json.edit(0, large, (edit) => edit.merge([], patch));
+    json.end();
     x.undoRollback(0);
   },
 );

@@ -6,6 +6,8 @@
  * 1. The first release, which reports `redis_version:7.4.0`.
  * 2. Regular expressions of JSON paths are Rust's rather than JavaScript's, and
  *    `XGROUP … ENTRIESREAD` is capped at the number of entries added.
+ * 3. A JSON path keeps a leading U+FEFF. Its `=~` takes the flag `x`, four digits behind
+ *    `\u`, and `\D`, `\S` and `\W` for all of Unicode within brackets too.
  */
 
 import { AIKV_VERSION } from "./version.ts";
@@ -15,7 +17,10 @@ import { AIKV_VERSION } from "./version.ts";
  * handler then keeps the old effect for logs with a lower number. It stays if only
  * clients get the new effect, and that is propagated in words whose meaning is unchanged.
  */
-export const SEMANTICS = 2;
+export const SEMANTICS = 3;
+
+/** The highest number that a log without a signature can have. */
+export const UNSIGNED_SEMANTICS = 2;
 
 /** `VERSION:SEMANTICS` */
 export const SIGNATURE = `${AIKV_VERSION}:${SEMANTICS}`;

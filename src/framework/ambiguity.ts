@@ -1,9 +1,14 @@
-/** Commands whose meaning has changed, replayed from a log that names no release. */
+/** Commands whose meaning has changed, replayed from a log. */
 
-import type { Ambiguity } from "../base/semantics.ts";
+import { type Ambiguity, SEMANTICS } from "../base/semantics.ts";
 import type { Call } from "./call.ts";
 
-/** Undefined unless the command, whose key is at this argument, is from such a log. */
+/** The semantics that a command had when it first ran. */
+export function semanticsOf({ isReplay, services: { state } }: Call): number {
+  return isReplay ? state.logSemantics ?? SEMANTICS : SEMANTICS;
+}
+
+/** Undefined unless the command, whose key is at this argument, is from a log that names no release. */
 export function ambiguityOf(call: Call, key: number): Ambiguity | undefined {
   const log = call.isReplay ? call.services.state.unsignedLog : undefined;
   return log && {

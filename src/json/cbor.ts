@@ -1,26 +1,16 @@
 /**
- * CBOR (RFC 8949) to values, as far as RedisJSON writes it into an RDB: items of definite
+ * CBOR (RFC 8949) to JSON text, as far as RedisJSON writes it into an RDB: items of definite
  * length, text keys, and arrays of numbers as little-endian typed arrays (RFC 8746).
  */
 
 import { INT64_MIN } from "../base/int64.ts";
 import { fromBfloat16, fromFloat16 } from "./float_formats.ts";
-import {
-  ARRAY_LENGTH_MAX,
-  OBJECT_SIZE_MAX,
-  STRING_LENGTH_MAX,
-} from "./limits.ts";
+import { needText } from "./input.ts";
+import { DOCUMENT_DEPTH_MAX, STRING_LENGTH_MAX } from "./limits.ts";
 import { fromDouble, fromInteger } from "./number.ts";
-import {
-  CONTAINER_BYTES,
-  decodeText,
-  ELEMENT_BYTES,
-  KEY_BYTES,
-  type ParseLimits,
-} from "./parse.ts";
-import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
-import { valueBytes } from "./size.ts";
-import { JsonObject, type JsonValue } from "./value.ts";
+import { exceeded, JsonSyntaxError } from "./problems.ts";
+import type { JsonWriter } from "./serialize.ts";
+import type { JsonValue } from "./value.ts";
 
 /** Major types: the high three bits of an item's first byte. */
 const UNSIGNED = 0;
@@ -75,31 +65,29 @@ function invalid(what: string): JsonSyntaxError {
 }
 
 /**
- * The value of one CBOR item. The bytes are only read during the call.
+ * Writes the text of one CBOR item. The parser's limits apply to that as to any other.
  *
- * @throws JsonSyntaxError, JsonTooLarge
+ * @throws JsonSyntaxError, JsonLimitError, JsonTooLarge
  */
-export function parseCbor(bytes: Uint8Array, limits: ParseLimits): JsonValue {
-  return new CborParser(bytes, limits.bytesMax).parse(limits.depthMax);
+export function writeCbor(writer: JsonWriter, bytes: Uint8Array): void {
+  new CborReader(bytes, writer).read();
 }
 
-class CborParser {
+class CborReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
+  readonly #writer: JsonWriter;
   #at = 0;
-  /** Heap that the value may still take. */
-  #bytesLeft: number;
 
-  constructor(bytes: Uint8Array, bytesMax: number) {
+  constructor(bytes: Uint8Array, writer: JsonWriter) {
     this.#bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    this.#bytesLeft = bytesMax;
+    this.#writer = writer;
   }
 
-  parse(depthMax: number): JsonValue {
-    const value = this.#value(depthMax);
+  read(): void {
+    this.#value(DOCUMENT_DEPTH_MAX);
     if (this.#at !== this.#bytes.length) throw invalid("trailing bytes");
-    return value;
   }
 
   /** Skips bytes; returns where they begin. */
@@ -108,11 +96,6 @@ class CborParser {
     if (length > this.#bytes.length - start) throw invalid("unexpected end");
     this.#at += length;
     return start;
-  }
-
-  #take(bytes: number): void {
-    this.#bytesLeft -= bytes;
-    if (this.#bytesLeft < 0) throw new JsonTooLarge();
   }
 
   /** The argument of the item that begins with a byte. */
@@ -147,30 +130,34 @@ class CborParser {
     return this.#count(first);
   }
 
-  #value(depthLeft: number): JsonValue {
+  #value(depthLeft: number): void {
     const first = this.#bytes[this.#skip(1)];
     const major = first >> 5;
-    if (major >= ARRAY && major <= TAG) {
-      if (depthLeft === 0) throw invalid("nested too deeply");
-      this.#take(CONTAINER_BYTES);
+    if (major >= ARRAY && major <= TAG && depthLeft === 0) {
+      throw invalid("nested too deeply");
     }
     switch (major) {
       case UNSIGNED:
       case NEGATIVE:
-        return this.#integer(first);
+        return this.#writer.value(this.#integer(first));
       case TEXT:
         return this.#text(this.#count(first));
       case ARRAY:
-        return this.#array(
+        return this.#members(
+          "[]",
           this.#count(first),
           () => this.#value(depthLeft - 1),
         );
       case MAP:
-        return this.#object(this.#count(first), depthLeft - 1);
+        return this.#members("{}", this.#count(first), () => {
+          this.#text(this.#lengthOf(TEXT));
+          this.#writer.syntax(":");
+          this.#value(depthLeft - 1);
+        });
       case TAG:
         return this.#typedArray(Number(this.#argument(first)));
     }
-    return this.#simple(first);
+    this.#writer.value(this.#simple(first));
   }
 
   #integer(first: number): JsonValue {
@@ -202,41 +189,31 @@ class CborParser {
     throw invalid("unexpected type");
   }
 
-  #text(length: number): string {
-    if (length > STRING_LENGTH_MAX) throw new JsonTooLarge();
+  #text(length: number): void {
+    if (length > STRING_LENGTH_MAX) throw exceeded("string");
     const start = this.#skip(length);
-    const text = decodeText(this.#bytes.subarray(start, start + length));
-    this.#take(valueBytes(text));
-    return text;
+    this.#writer.value(needText(this.#bytes.subarray(start, start + length)));
   }
 
-  #array(length: number, next: () => JsonValue): JsonValue {
-    if (length > ARRAY_LENGTH_MAX) throw new JsonTooLarge();
-    this.#take(length * ELEMENT_BYTES);
-    const array: JsonValue[] = [];
-    while (array.length < length) array.push(next());
-    // A copy has no spare capacity.
-    return array.slice();
+  #members(brackets: string, count: number, next: () => void): void {
+    this.#writer.syntax(brackets[0]);
+    for (let i = 0; i < count; i++) {
+      if (i > 0) this.#writer.syntax(",");
+      next();
+    }
+    this.#writer.syntax(brackets[1]);
   }
 
-  #typedArray(tag: number): JsonValue {
+  #typedArray(tag: number): void {
     const type = ELEMENT_TYPES.get(tag);
     if (type === undefined) throw invalid("unknown tag");
     const [bytes, read] = type;
     const length = this.#lengthOf(BYTES) / bytes;
     if (!Number.isInteger(length)) throw invalid("partial element");
-    return this.#array(length, () => read(this.#view, this.#skip(bytes)));
-  }
-
-  #object(size: number, depthLeft: number): JsonObject {
-    if (size > OBJECT_SIZE_MAX) throw new JsonTooLarge();
-    this.#take(size * KEY_BYTES);
-    const keys: string[] = [];
-    const values: JsonValue[] = [];
-    while (keys.length < size) {
-      keys.push(this.#text(this.#lengthOf(TEXT)));
-      values.push(this.#value(depthLeft));
-    }
-    return JsonObject.from(keys.slice(), values.slice());
+    this.#members(
+      "[]",
+      length,
+      () => this.#writer.value(read(this.#view, this.#skip(bytes))),
+    );
   }
 }

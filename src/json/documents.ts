@@ -6,27 +6,45 @@
 
 import { type Core, TYPE_JSON } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
-import { parseCbor } from "./cbor.ts";
+import { writeCbor } from "./cbor.ts";
 import { type JsonDocument, JsonEdit } from "./edit.ts";
+import { addInput, type InputRules, parseBytes, takeInput } from "./input.ts";
 import {
   DOCUMENT_DEPTH_MAX,
   TEXT_BYTES_MAX,
   TEXT_DEPTH_MAX,
 } from "./limits.ts";
 import { PagedDocuments, type PieceLoader } from "./paged/documents.ts";
-import { parseJson, parseJsonPrefix, type ParseLimits } from "./parse.ts";
-import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
-import { JsonWriter } from "./serialize.ts";
+import { parseStored } from "./parse.ts";
+import { isRefusal, JsonTooLarge } from "./problems.ts";
+import { COMPACT, JsonWriter } from "./serialize.ts";
+import { valueBytes } from "./size.ts";
+import type { NewValue, Span } from "./span.ts";
+import { CLOSE_BRACKET, COMMA, OPEN_BRACKET } from "./syntax.ts";
 import { TextDocument, textOf } from "./text/document.ts";
-import type { JsonValue } from "./value.ts";
+import { isContainer, type JsonValue } from "./value.ts";
+import { forReadingWhole } from "./view.ts";
 import { JsonWork } from "./work.ts";
 
-/** The memory that a command may take besides that of its values, as a share of theirs. */
+const FROM_CLIENT: InputRules = { depthMax: TEXT_DEPTH_MAX, isPrefix: false };
+const STORED: InputRules = { depthMax: DOCUMENT_DEPTH_MAX, isPrefix: false };
+/** RedisJSON 2 ignored what follows a value when it accepted the command. */
+const REPLAYED: InputRules = { depthMax: DOCUMENT_DEPTH_MAX, isPrefix: true };
+
+/** A command's budget exceeds `bytesMax` by this share, which the commands in logs may need. */
 const WORK_SHARE = 0.25;
 
 /** A document that is yet to be stored. It lasts until `JsonDocuments.end`. */
 export interface NewDocument {
   readonly text: number;
+}
+
+/** The arguments of a command, in the core's memory. */
+export interface Arguments {
+  readonly argc: number;
+  readonly isReplay: boolean;
+  argPtr(index: number): number;
+  argLength(index: number): number;
 }
 
 /** Encodings in which a whole document is stored. */
@@ -45,7 +63,7 @@ export class JsonDocuments {
   /** The texts of the running command's new documents. */
   readonly #newTexts: number[] = [];
 
-  /** @param bytesMax of V8's heap for a command's values: V8 ends the process rather than refuse memory */
+  /** @param bytesMax of V8's heap for a command's matches: V8 ends the process rather than refuse memory */
   constructor(core: Core, bytesMax: number) {
     this.#core = core;
     this.#bytesMax = bytesMax;
@@ -76,43 +94,60 @@ export class JsonDocuments {
     return this.#bytesMax * (1 + WORK_SHARE);
   }
 
-  /** The limits on a client's text, or on one that was accepted before. */
-  #limits(isAccepted: boolean, otherBytes = 0): ParseLimits {
-    const bytes = isAccepted ? this.#workBytes : this.#bytesMax;
-    return {
-      depthMax: isAccepted ? DOCUMENT_DEPTH_MAX : TEXT_DEPTH_MAX,
-      bytesMax: Math.max(0, bytes - otherBytes),
-    };
+  /** The tree of a JSON text that is no view of the core. Throws as `parseDocument`. */
+  parse(bytes: Uint8Array): JsonValue {
+    const text = parseBytes(this.#core, bytes, STORED);
+    try {
+      return parseStored(this.#view(text).span().read());
+    } finally {
+      this.#core.x.jsonTextRelease(text);
+    }
   }
 
-  /**
-   * A JSON text as a value. One in a log or from a master may be deeper than a client's, and
-   * text behind its value is ignored, as RedisJSON 2 did when it accepted the command.
-   *
-   * @param otherBytes of the command's other values
-   * @throws JsonSyntaxError, OutOfMemory
-   */
-  parse(bytes: Uint8Array, isReplay = false, otherBytes = 0): JsonValue {
-    const limits = this.#limits(isReplay, otherBytes);
-    const parse = isReplay ? parseJsonPrefix : parseJson;
-    return orOutOfMemory(() => parse(bytes, limits));
-  }
-
-  /** `parse` of a whole document in the core's memory. */
+  /** A command's text in the core's memory. @throws JsonSyntaxError, JsonLimitError, OutOfMemory */
   parseDocument(ptr: number, length: number, isReplay: boolean): NewDocument {
-    return this.#parseInCore(ptr, length, isReplay) ??
-      this.documentOf(this.parse(this.#core.view(ptr, length), isReplay));
+    return this.#parse(ptr, length, isReplay ? REPLAYED : FROM_CLIENT);
   }
 
-  /** Undefined if the core leaves the text to the host's parser. */
-  #parseInCore(
-    ptr: number,
-    length: number,
+  #parse(ptr: number, length: number, rules: InputRules): NewDocument {
+    const core = this.#core;
+    core.x.jsonInputReset();
+    addInput(core, ptr, length, rules);
+    return this.#keep(takeInput(core));
+  }
+
+  /** The array of the texts from an argument on. Throws as `parseDocument`. */
+  parseArray(call: Arguments, first: number): NewDocument {
+    const core = this.#core;
+    const rules = call.isReplay ? REPLAYED : FROM_CLIENT;
+    core.x.jsonInputReset();
+    for (let i = first; i < call.argc; i++) {
+      this.#addSyntax(i === first ? OPEN_BRACKET : COMMA);
+      addInput(core, call.argPtr(i), call.argLength(i), rules);
+    }
+    this.#addSyntax(CLOSE_BRACKET);
+    return this.#keep(takeInput(core));
+  }
+
+  #addSyntax(byte: number): void {
+    if (this.#core.x.jsonInputAddByte(byte)) return;
+    this.#core.x.jsonInputReset();
+    throw new OutOfMemory();
+  }
+
+  /** `parseDocument` of the text that a callback writes. */
+  transcode(
+    write: (writer: JsonWriter) => void,
     isAccepted: boolean,
-  ): NewDocument | undefined {
-    const { x } = this.#core;
-    const text = x.jsonParse(ptr, length, this.#limits(isAccepted).depthMax);
-    return text === 0 && x.jsonWasDeclined() ? undefined : this.#keep(text);
+  ): NewDocument {
+    const writer = this.#documentWriter;
+    const bytes = orOutOfMemory(() => {
+      writer.begin(COMPACT);
+      write(writer);
+      return writer.end();
+    });
+    const rules = isAccepted ? STORED : FROM_CLIENT;
+    return this.#keep(parseBytes(this.#core, bytes, rules));
   }
 
   /** @throws OutOfMemory */
@@ -122,9 +157,25 @@ export class JsonDocuments {
   }
 
   #keep(text: number): NewDocument {
-    if (text === 0) throw new OutOfMemory();
     this.#newTexts.push(text);
     return { text };
+  }
+
+  /** A new document as a value for edits. */
+  spanOf({ text }: NewDocument): Span {
+    const span = this.#view(text).span();
+    this.work.allowSteps(span.length);
+    return span;
+  }
+
+  /** A copy of a value that outlasts the edits of its document. @throws OutOfMemory, JsonLimitError */
+  copyOf(value: JsonValue): JsonValue {
+    const whole = isContainer(value) ? forReadingWhole(value) : value;
+    if (whole === value && isContainer(value)) {
+      return this.#view(this.documentOf(value).text).root;
+    }
+    this.work.hold(valueBytes(whole));
+    return whole;
   }
 
   /** A stored document in the core's memory; undefined if the bytes are none. @throws OutOfMemory */
@@ -133,16 +184,14 @@ export class JsonDocuments {
     length: number,
     encoding: DocumentEncoding = "json",
   ): NewDocument | undefined {
-    const parse = encoding === "json" ? parseJson : parseCbor;
     try {
-      return encoding === "json" && this.#parseInCore(ptr, length, true) ||
-        this.documentOf(
-          orOutOfMemory(() =>
-            parse(this.#core.view(ptr, length), this.#limits(true))
-          ),
+      return encoding === "json" ? this.#parse(ptr, length, STORED) : this
+        .transcode(
+          (writer) => writeCbor(writer, this.#core.view(ptr, length)),
+          true,
         );
     } catch (error) {
-      if (error instanceof JsonSyntaxError) return undefined;
+      if (isRefusal(error)) return undefined;
       throw error;
     }
   }
@@ -333,7 +382,7 @@ export class JsonDocuments {
   }
 
   /** The text of a value, in bytes of its own. Throws `OutOfMemory`. */
-  copyOfText(value: JsonValue): Uint8Array {
+  copyOfText(value: NewValue): Uint8Array {
     return orOutOfMemory(() => this.writer.write(value).slice());
   }
 

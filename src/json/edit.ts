@@ -8,10 +8,9 @@ import {
   TEXT_DEPTH_MAX,
 } from "./limits.ts";
 import { childOf, type JsonNode, keysTo } from "./path/mod.ts";
-import { JsonSyntaxError, JsonTooLarge } from "./problems.ts";
-import { valueBytes } from "./size.ts";
+import { exceeded, JsonSyntaxError, JsonTooLarge } from "./problems.ts";
+import { type NewValue, Span } from "./span.ts";
 import {
-  cloneValue,
   depthOf,
   isContainer,
   type JsonArray,
@@ -19,12 +18,13 @@ import {
   type JsonValue,
   utf8Length,
 } from "./value.ts";
-import { forReadingWhole, membersOf } from "./view.ts";
+import { membersOf } from "./view.ts";
 import type { JsonWork } from "./work.ts";
 
 /** A document as commands see it. */
 export interface JsonDocument {
-  root: JsonValue;
+  readonly root: JsonValue;
+  setRoot(value: NewValue): void;
 }
 
 /** The keys and indexes from the root to a place. */
@@ -55,13 +55,9 @@ export class JsonEdit {
    *
    * @throws JsonTooLarge
    */
-  reserve(places: number, values: readonly JsonValue[]): void {
-    if (places < 2) return;
-    const bytes = values.reduce<number>(
-      (sum, each) => sum + valueBytes(each),
-      0,
-    );
-    if (places * bytes > this.work.bytesLeft) throw new JsonTooLarge();
+  reserve(places: number, { length }: Span): void {
+    if (places < 2 || this.work.isReplay) return;
+    if (places * length > this.work.bytesLeft) throw new JsonTooLarge();
   }
 
   // ------------------------------------------------------------- locations
@@ -80,10 +76,10 @@ export class JsonEdit {
    * Replaces the value at a location; false if there is none any more, since
    * an earlier change of the same command took it away.
    */
-  replaceAt(location: JsonLocation, value: JsonValue): boolean {
+  replaceAt(location: JsonLocation, value: NewValue): boolean {
     checkDepth(location.length, value);
     if (location.length === 0) {
-      this.document.root = value;
+      this.document.setRoot(value);
       return true;
     }
     const container = this.valueAt(location.slice(0, -1));
@@ -96,6 +92,18 @@ export class JsonEdit {
     return true;
   }
 
+  /** Appends a string to the one at a location, and returns the bytes of the result. */
+  extend(location: JsonLocation, text: string, suffix: Span): number {
+    const bytes = utf8Length(text) + suffix.source.stringBytes(suffix);
+    if (bytes > STRING_LENGTH_MAX) throw exceeded("string");
+    const members = location.length === 0
+      ? undefined
+      : membersOf(this.valueAt(location.slice(0, -1)) as JsonArray);
+    if (members?.extend) members.extend(location.at(-1)!, suffix);
+    else this.replaceAt(location, text + suffix.toValue());
+    return bytes;
+  }
+
   // --------------------------------------------------------------- objects
 
   /** Adds a key to an object that stands `depth` levels deep and has it not. */
@@ -103,11 +111,11 @@ export class JsonEdit {
     object: JsonObject,
     depth: number,
     key: string,
-    value: JsonValue,
+    value: NewValue,
   ): void {
     checkDepth(depth + 1, value);
-    if (object.size >= OBJECT_SIZE_MAX) throw new JsonTooLarge();
-    object.set(key, value);
+    if (object.size >= OBJECT_SIZE_MAX) throw exceeded("object");
+    membersOf(object)!.set(key, value);
   }
 
   #removeKey(object: JsonObject, key: string): void {
@@ -116,32 +124,17 @@ export class JsonEdit {
 
   // ---------------------------------------------------------------- arrays
 
-  /** Inserts values into an array that stands `depth` levels deep. */
-  insert(
-    array: JsonArray,
-    depth: number,
-    index: number,
-    values: readonly JsonValue[],
-  ): void {
-    if (array.length + values.length > ARRAY_LENGTH_MAX) {
-      throw new JsonTooLarge();
+  /** Inserts the elements of an array into one that stands `depth` levels deep. */
+  insert(array: JsonArray, depth: number, index: number, elements: Span): void {
+    if (array.length + elements.count() > ARRAY_LENGTH_MAX) {
+      throw exceeded("array");
     }
-    for (const value of values) checkDepth(depth + 1, value);
-    membersOf(array)!.insert(index, values);
+    checkDepth(depth, elements);
+    membersOf(array)!.insert(index, elements);
   }
 
   remove(array: JsonArray, index: number, count: number): void {
     if (count > 0) membersOf(array)!.remove(index, count);
-  }
-
-  /** Removes an element and returns a copy, since a view would be gone by the time that it is replied. */
-  take(array: JsonArray, index: number): JsonValue {
-    const member = array[index];
-    const found = isContainer(member) ? forReadingWhole(member) : member;
-    this.work.hold(valueBytes(found));
-    const value = cloneValue(found);
-    this.remove(array, index, 1);
-    return value;
   }
 
   /**
@@ -152,7 +145,8 @@ export class JsonEdit {
     const all: Removals = new Map();
     for (const node of nodes) {
       const location = keysTo(node, this.work);
-      const last = location.pop()!;
+      const last = location.pop();
+      if (last === undefined) throw new Error("the root is no member");
       let removals: Removals | null = all;
       for (let i = 0; i < location.length && removals !== null; i++) {
         if (!removals.has(location[i])) {
@@ -199,69 +193,57 @@ export class JsonEdit {
    * Merges a patch into the value at a location, as RFC 7396 has it; false if
    * there is none any more.
    */
-  merge(location: JsonLocation, patch: JsonValue): boolean {
+  merge(location: JsonLocation, patch: Span): boolean {
     const value = this.valueAt(location);
     if (value === undefined) return false;
-    if (!(patch instanceof JsonObject)) return this.replaceAt(location, patch);
-    if (value instanceof JsonObject) {
+    if (patch.isObject && value instanceof JsonObject) {
       this.#mergeInto(value, location.length, patch);
     } else {
-      const merged = new JsonObject();
-      fillFrom(merged, patch);
-      this.replaceAt(location, merged);
+      this.replaceAt(location, patch);
+      removeNulls(() => this.valueAt(location), patch);
     }
     return true;
   }
 
-  #mergeInto(object: JsonObject, depth: number, patch: JsonObject): void {
-    patch.forEach((key, value) => {
-      const old = object.get(key);
-      if (value === null) this.#removeKey(object, key);
-      else if (old === undefined) {
-        this.addKey(object, depth, key, merged(value));
-      } else if (value instanceof JsonObject && old instanceof JsonObject) {
-        this.#mergeInto(old, depth + 1, value);
-      } else {
-        const replacement = merged(value);
-        checkDepth(depth + 1, replacement);
-        object.set(key, replacement);
+  #mergeInto(object: JsonObject, depth: number, patch: Span): void {
+    patch.forEach((value, name) => {
+      const key = name.toValue() as string;
+      if (value.isNull) return this.#removeKey(object, key);
+      const isNew = !object.has(key);
+      const old = !isNew && value.isObject ? object.get(key) : undefined;
+      if (old instanceof JsonObject) {
+        return this.#mergeInto(old, depth + 1, value);
       }
+      if (isNew) this.addKey(object, depth, key, value);
+      else {
+        checkDepth(depth + 1, value);
+        membersOf(object)!.set(key, value);
+      }
+      removeNulls(() => object.get(key), value);
     });
   }
 }
 
-/** The result of a patch applied to nothing: the patch, without members that are null. */
-function merged(patch: JsonValue): JsonValue {
-  if (!(patch instanceof JsonObject)) return patch;
-  const object = new JsonObject();
-  fillFrom(object, patch);
-  return object;
-}
-
-function fillFrom(object: JsonObject, patch: JsonObject): void {
-  patch.forEach((key, value) => {
-    if (value !== null) object.set(key, merged(value));
+/** Makes a stored copy of a patch the result of applying it to nothing: objects lose their null members. */
+function removeNulls(copy: () => JsonValue | undefined, patch: Span): void {
+  if (!patch.isObject) return;
+  let found: JsonObject | undefined = undefined;
+  const object = (): JsonObject => found ??= copy() as JsonObject;
+  let index = 0;
+  patch.forEach((value) => {
+    if (value.isNull) return membersOf(object())!.remove(index, 1);
+    removeNulls(() => object().valueAt(index), value);
+    index++;
   });
 }
 
 /** @throws JsonSyntaxError if a value would stand too deep */
-function checkDepth(depth: number, value: JsonValue): void {
-  if (depth + TEXT_DEPTH_MAX <= DOCUMENT_DEPTH_MAX) return;
-  if (depth + depthOf(value) > DOCUMENT_DEPTH_MAX) {
+function checkDepth(depth: number, value: NewValue): void {
+  if (depth + TEXT_DEPTH_MAX < DOCUMENT_DEPTH_MAX) return;
+  const levels = depthOf(value instanceof Span ? value.toValue() : value);
+  if (depth + levels > DOCUMENT_DEPTH_MAX) {
     throw new JsonSyntaxError("recursion limit exceeded");
   }
-}
-
-/** A string after another; both must fit, also as UTF-8. */
-export function concatenate(text: string, more: string): string {
-  const length = text.length + more.length;
-  if (
-    length > STRING_LENGTH_MAX ||
-    // A character takes three bytes at most.
-    3 * length > STRING_LENGTH_MAX &&
-      utf8Length(text) + utf8Length(more) > STRING_LENGTH_MAX
-  ) throw new JsonTooLarge();
-  return text + more;
 }
 
 /**

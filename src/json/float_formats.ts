@@ -4,7 +4,9 @@
  */
 
 import { fromDouble, toDouble } from "./number.ts";
-import { isNumber, JsonObject, type JsonValue } from "./value.ts";
+import type { JsonWriter } from "./serialize.ts";
+import { isContainer, isNumber, JsonObject, type JsonValue } from "./value.ts";
+import { elementsOf, forReadingWhole } from "./view.ts";
 
 /** Rounds to the nearest value of a format, ties to even; infinite if it is out of range. */
 export type Rounding = (value: number) => number;
@@ -75,22 +77,39 @@ function narrow(
 }
 
 /**
- * Rounds the numbers that each array within a value begins with, as RedisJSON does for
- * `FPHA`; false if one is out of range.
+ * Writes a value, and rounds the numbers that each array within it begins with, as RedisJSON
+ * does for `FPHA`. The rounding throws if one is out of range.
  */
-export function roundArrays(value: JsonValue, round: Rounding): boolean {
-  let isInRange = true;
-  const visit = (each: JsonValue): void => {
-    if (each instanceof JsonObject) each.forEach((_, member) => visit(member));
-    if (!Array.isArray(each)) return;
-    for (const [index, element] of each.entries()) {
-      if (!isNumber(element)) break;
-      const rounded = round(toDouble(element));
-      isInRange &&= Number.isFinite(rounded);
-      each[index] = fromDouble(rounded);
+export function writeRounded(
+  writer: JsonWriter,
+  value: JsonValue,
+  round: Rounding,
+): void {
+  if (!isContainer(value)) return writer.value(value);
+  const container = forReadingWhole(value);
+  if (container instanceof JsonObject) {
+    let count = 0;
+    writer.syntax("{");
+    container.forEach((key, member) => {
+      if (count++ > 0) writer.syntax(",");
+      writer.value(key);
+      writer.syntax(":");
+      writeRounded(writer, member, round);
+    });
+    return writer.syntax("}");
+  }
+  const elementAt = elementsOf(container);
+  let isLeading = true;
+  writer.syntax("[");
+  for (let i = 0, { length } = container; i < length; i++) {
+    if (i > 0) writer.syntax(",");
+    const element = elementAt(i);
+    if (isLeading && isNumber(element)) {
+      writer.value(fromDouble(round(toDouble(element))));
+    } else {
+      isLeading = false;
+      writeRounded(writer, element, round);
     }
-    each.forEach(visit);
-  };
-  visit(value);
-  return isInRange;
+  }
+  writer.syntax("]");
 }

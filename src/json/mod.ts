@@ -1,8 +1,7 @@
 /** JSON documents: their values, text, paths, edits, and where they are kept. */
 
-export { bsonToJson } from "./bson.ts";
+export { writeBson } from "./bson.ts";
 export {
-  concatenate,
   fromWithin,
   type JsonDocument,
   JsonEdit,
@@ -12,8 +11,8 @@ export { JsonDocuments, type NewDocument } from "./documents.ts";
 export {
   asPrinted,
   FLOAT_FORMATS,
-  roundArrays,
   type Rounding,
+  writeRounded,
 } from "./float_formats.ts";
 export {
   calculate,
@@ -29,8 +28,10 @@ export {
   CHARACTERS_A_STEP,
   PATH_LENGTH_MAX,
   TEXT_LENGTH_A_STEP,
+  WORK_BYTES_MIN,
 } from "./limits.ts";
-export { decodeText, parseStored } from "./parse.ts";
+export { needText as decodeText } from "./input.ts";
+export { parseStored } from "./parse.ts";
 export { type JsonPiece, pieceAt } from "./piece.ts";
 export {
   compilePath,
@@ -45,13 +46,14 @@ export {
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
+  pathNotText,
 } from "./problems.ts";
 export { isSame } from "./same.ts";
 export { COMPACT, type JsonFormat, type JsonWriter } from "./serialize.ts";
 export { valueBytes } from "./size.ts";
-export { CLOSE_BRACKET, OPEN_BRACKET } from "./syntax.ts";
+export type { Span } from "./span.ts";
+export { CLOSE_BRACKET, OPEN_BRACKET, QUOTE } from "./syntax.ts";
 export {
-  cloneValue,
   isContainer,
   isNumber,
   type JsonArray,

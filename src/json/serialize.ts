@@ -3,6 +3,7 @@
 import { STRING_LENGTH_MAX, TEXT_LENGTH_A_STEP } from "./limits.ts";
 import { formatNumber } from "./number.ts";
 import { JsonTooLarge } from "./problems.ts";
+import { type NewValue, Span } from "./span.ts";
 import {
   isContainer,
   isNumber,
@@ -44,17 +45,19 @@ export class JsonWriter {
   #work: JsonWork | undefined = undefined;
   /** Keys of objects in the order of their characters. */
   #isSorted = false;
-  readonly #lengthMax: number;
+  readonly #anyLengthMax: number;
+  /** The limit of the text that is being written. */
+  #lengthMax: number;
 
   /** @param lengthMax of texts, beyond which writing throws JsonTooLarge */
   constructor(lengthMax: number = STRING_LENGTH_MAX) {
-    this.#lengthMax = lengthMax;
+    this.#anyLengthMax = this.#lengthMax = lengthMax;
   }
 
   /** The text of a value; valid until the writer is used again. */
-  write(value: JsonValue, format = COMPACT, work?: JsonWork): Uint8Array {
+  write(value: NewValue, format = COMPACT, work?: JsonWork): Uint8Array {
     this.begin(format, work);
-    this.#value(value, 0);
+    this.value(value, 0);
     return this.end();
   }
 
@@ -63,7 +66,6 @@ export class JsonWriter {
     this.begin(COMPACT);
     this.#isSorted = true;
     this.#value(value, 0);
-    this.#isSorted = false;
     return this.end();
   }
 
@@ -71,6 +73,8 @@ export class JsonWriter {
   begin(format: JsonFormat, work?: JsonWork): void {
     this.#format = format;
     this.#work = work;
+    this.#lengthMax = Math.min(this.#anyLengthMax, work?.bytesLeft ?? Infinity);
+    this.#isSorted = false;
     this.#length = 0;
     this.#text = "";
     this.reset();
@@ -158,14 +162,17 @@ export class JsonWriter {
   #copyView(container: JsonArray | JsonObject): boolean {
     if (this.#format !== COMPACT || this.#isSorted) return false;
     const text = membersOf(container)?.text?.(this.#lengthMax);
-    if (text === undefined) return false;
+    if (text !== undefined) this.#append(text);
+    return text !== undefined;
+  }
+
+  #append(text: Uint8Array): void {
     this.#flush();
     if (this.#length + text.length > this.#lengthMax) throw new JsonTooLarge();
     this.#work?.step(text.length / COPIED_BYTES_A_STEP);
     this.#makeRoom(text.length);
     this.#bytes.set(text, this.#length);
     this.#length += text.length;
-    return true;
   }
 
   #scalar(value: Exclude<JsonValue, JsonObject | JsonValue[]>): void {
@@ -241,7 +248,14 @@ export class JsonWriter {
   }
 
   /** Writes a value, `level` levels deep. */
-  value(value: JsonValue, level: number): void {
-    this.#value(value, level);
+  value(value: NewValue, level = 0): void {
+    if (value instanceof Span) this.#append(value.read());
+    else this.#value(value, level);
+  }
+
+  /** Writes brackets, commas or colons. */
+  syntax(text: string): void {
+    this.#text += text;
+    if (this.#text.length > PIECE_LENGTH) this.#flush();
   }
 }

@@ -40,7 +40,7 @@ function isWide(text: string): boolean {
 }
 
 /** Bytes of a string: one or two a character. */
-export function stringBytes(text: string): number {
+function stringBytes(text: string): number {
   const bytes = isWide(text) ? 2 * text.length : text.length;
   return STRING_BYTES + ((bytes + 7) & ~7);
 }

@@ -33,37 +33,10 @@ export class JsonObject {
   readonly #values: JsonValue[];
   #index: Map<string, number> | undefined;
 
-  constructor();
   /** Of keys that differ, each with its value; the arrays are the object's then. */
-  constructor(
-    keys: string[],
-    values: JsonValue[],
-    index?: Map<string, number>,
-  );
-  constructor(
-    keys: string[] = [],
-    values: JsonValue[] = [],
-    index?: Map<string, number>,
-  ) {
+  constructor(keys: string[] = [], values: JsonValue[] = []) {
     this.#keys = keys;
     this.#values = values;
-    this.#index = index;
-  }
-
-  /** An object of keys with their values; of a key that comes again, the last value counts. */
-  static from(keys: string[], values: JsonValue[]): JsonObject {
-    if (keys.length >= INDEXED_KEYS_MIN) {
-      const index = new Map<string, number>();
-      for (let slot = 0; slot < keys.length; slot++) {
-        index.set(keys[slot], slot);
-      }
-      if (index.size === keys.length) {
-        return new JsonObject(keys, values, index);
-      }
-    } else if (!hasDuplicates(keys)) return new JsonObject(keys, values);
-    const object = new JsonObject();
-    keys.forEach((key, index) => object.set(key, values[index]));
-    return object;
   }
 
   get size(): number {
@@ -86,16 +59,6 @@ export class JsonObject {
     return this.#slotOf(key) >= 0;
   }
 
-  /** Replaces the value of a key, or adds the key at the end. */
-  set(key: string, value: JsonValue): void {
-    let slot = this.#slotOf(key);
-    if (slot < 0) {
-      slot = this.#keys.push(key) - 1;
-      this.#index?.set(key, slot);
-    }
-    this.#values[slot] = value;
-  }
-
   keyAt(slot: number): string {
     return this.#keys[slot];
   }
@@ -114,14 +77,6 @@ export class JsonObject {
       callback(this.keyAt(slot), this.valueAt(slot));
     }
   }
-}
-
-/** Of a few keys. */
-function hasDuplicates(keys: readonly string[]): boolean {
-  for (let i = 1; i < keys.length; i++) {
-    if (keys.indexOf(keys[i]) < i) return true;
-  }
-  return false;
 }
 
 /** Names that `JSON.TYPE` gives. */
@@ -168,19 +123,6 @@ export function utf8Length(text: string): number {
     bytes += code < 0x800 || (code & 0xf800) === 0xd800 ? 1 : 2;
   }
   return bytes;
-}
-
-/** A copy that shares nothing that can change. */
-export function cloneValue(value: JsonValue): JsonValue {
-  if (Array.isArray(value)) return value.map(cloneValue);
-  if (!(value instanceof JsonObject)) return value;
-  const keys: string[] = [];
-  const values: JsonValue[] = [];
-  value.forEach((key, each) => {
-    keys.push(key);
-    values.push(cloneValue(each));
-  });
-  return new JsonObject(keys.slice(), values.slice());
 }
 
 /** Levels of arrays and objects in a value; 0 for a scalar. */

@@ -5,6 +5,7 @@
  */
 
 import { parseStored } from "./parse.ts";
+import type { NewValue, Span } from "./span.ts";
 import { type JsonArray, JsonObject, type JsonValue } from "./value.ts";
 
 /** The stored members of an array or object. Those of an object have indexes too. */
@@ -14,8 +15,11 @@ export interface Members {
   has(key: string | number): boolean;
   get(key: string | number): JsonValue | undefined;
   /** Replaces a member, or adds a key at the end. */
-  set(key: string | number, value: JsonValue): void;
-  insert(index: number, values: readonly JsonValue[]): void;
+  set(key: string | number, value: NewValue): void;
+  /** Inserts the elements of an array, which has some. */
+  insert(index: number, elements: Span): void;
+  /** Appends a string to the one that a member is. */
+  extend?(key: string | number, suffix: Span): void;
   remove(key: string | number, count: number): void;
   /** The index of the next array or object that may have a key at some depth, or else the length. */
   nextContainer?(index: number, key: string | undefined): number;
@@ -47,10 +51,6 @@ export class ObjectView extends JsonObject {
 
   override has(key: string): boolean {
     return this[MEMBERS].has(key);
-  }
-
-  override set(key: string, value: JsonValue): void {
-    this[MEMBERS].set(key, value);
   }
 
   override keyAt(slot: number): string {

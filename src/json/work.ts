@@ -5,21 +5,28 @@
  * So both are counted as they are spent, and an error ends the command.
  */
 
-import type { Ambiguity } from "../base/semantics.ts";
+import { type Ambiguity, SEMANTICS } from "../base/semantics.ts";
 import { PATH_LEVELS_MAX, PATH_STEPS_MAX, PLACES_MAX } from "./limits.ts";
 import { JsonLimitError } from "./problems.ts";
 
 /** The steps that a byte of a document's text allows: a path may look at all of it several times. */
 const STEPS_PER_BYTE = 4;
 
-/** See the top of the file. */
+/** The memory that a byte of a document's text allows, for its matches and its text in a reply. */
+const BYTES_PER_BYTE = 2;
+
+/** What is left of one command's budget. */
 export class JsonWork {
   /** The command comes from a log or a master. */
   isReplay = false;
+  /** The semantics of its paths; set after `begin`. */
+  semantics: number = SEMANTICS;
   /** Present if that log does not name its release; set after `begin`. */
   ambiguity: Ambiguity | undefined = undefined;
   #stepsLeft = PATH_STEPS_MAX;
   #bytesLeft: number;
+  /** The part of the budget that only the size of the documents releases. */
+  #bytesWithheld = 0;
   #placesLeft = PLACES_MAX;
   #parsedBytes = 0;
   #levelsLeft = PATH_LEVELS_MAX;
@@ -41,19 +48,36 @@ export class JsonWork {
     stepsMax: number = PATH_STEPS_MAX,
   ): void {
     this.isReplay = isReplay;
+    this.semantics = SEMANTICS;
     this.ambiguity = undefined;
     this.#stepsLeft = isReplay ? Infinity : stepsMax;
     this.#bytesLeft = bytesMax;
+    this.#bytesWithheld = 0;
     this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
     this.#levelsLeft = PATH_LEVELS_MAX;
     this.#parsedBytes = 0;
     this.#allowed = undefined;
   }
 
-  /** The command looks at a document: the larger, the longer it may take. */
+  /** The server has only so much memory to spare. */
+  restrict(bytes: number): void {
+    if (bytes >= this.#bytesLeft) return;
+    this.#bytesWithheld += this.#bytesLeft - bytes;
+    this.#bytesLeft = bytes;
+  }
+
+  /** The command looks at a document: the larger, the more time and memory it may take. */
   allow(entry: number, textBytes: number): void {
     if (this.#allowed?.has(entry)) return;
     (this.#allowed ??= new Set()).add(entry);
+    this.allowSteps(textBytes);
+    const bytes = Math.min(this.#bytesWithheld, textBytes * BYTES_PER_BYTE);
+    this.#bytesWithheld -= bytes;
+    this.#bytesLeft += bytes;
+  }
+
+  /** The command reads so much text. */
+  allowSteps(textBytes: number): void {
     this.#stepsLeft += textBytes * STEPS_PER_BYTE;
   }
 

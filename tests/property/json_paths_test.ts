@@ -13,8 +13,7 @@ import {
   JsonWork,
   keysTo,
 } from "../../src/json/mod.ts";
-import { parseJson } from "../../src/json/parse.ts";
-import { utf8 } from "../unit/types/json/documents/_space.ts";
+import { parseJson, utf8 } from "../unit/types/json/documents/_space.ts";
 import { scaledUp } from "../_support/scale.ts";
 
 const { plain } = fc.letrec((tie) => ({

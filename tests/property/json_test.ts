@@ -7,7 +7,11 @@ import assert from "node:assert/strict";
 import fc from "../_support/fast_check.ts";
 import { scaled } from "../_support/scale.ts";
 import { query } from "json-p3";
-import { JsonSpace, utf8 } from "../unit/types/json/documents/_space.ts";
+import {
+  JsonSpace,
+  parseJson,
+  utf8,
+} from "../unit/types/json/documents/_space.ts";
 import {
   compilePath,
   type JsonEdit,
@@ -16,8 +20,8 @@ import {
   JsonSyntaxError,
   type JsonValue,
   keysTo,
+  type Span,
 } from "../../src/json/mod.ts";
-import { parseJson } from "../../src/json/parse.ts";
 import { JsonWriter } from "../../src/json/serialize.ts";
 
 const writer = new JsonWriter();
@@ -136,7 +140,7 @@ class Model {
     edit: JsonEdit,
     { kind, key, at, value: plainValue }: Step,
     place: (string | number)[],
-    value: () => JsonValue,
+    value: () => Span,
   ): void {
     const copy = structuredClone(plainValue);
     const model = plainAt(this.root, place);
@@ -155,14 +159,15 @@ class Model {
         object[key] = copy;
       } else {
         assert.equal(real.has(key), key in object);
-        edit.merge(place, new JsonObject([key], [null]));
+        edit.merge(place, this.space.value(`{"${key}":null}`));
         delete object[key];
       }
     } else if (Array.isArray(real)) {
       const array = model as Plain[];
       const index = at % (array.length + 1);
       if (kind <= 6) {
-        edit.insert(real, place.length, index, [value(), value()]);
+        const elements = this.space.value(JSON.stringify([copy, copy]));
+        edit.insert(real, place.length, index, elements);
         array.splice(index, 0, copy, structuredClone(copy));
       } else {
         const count = Math.min(at % 3, array.length - index);
@@ -245,7 +250,12 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
             space.value(JSON.stringify({ [key]: value })),
           );
         } else if (Array.isArray(node.value)) {
-          edit.insert(node.value, keysTo(node).length, 0, [1, "two"]);
+          edit.insert(
+            node.value,
+            keysTo(node).length,
+            0,
+            space.value('[1,"two"]'),
+          );
         } else edit.replaceAt(keysTo(node), space.value(JSON.stringify(value)));
       });
     }

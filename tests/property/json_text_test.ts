@@ -1,13 +1,19 @@
 /** The core's scanners of JSON text beside the parser, and commands on texts beside those on pages. */
 
 import assert from "node:assert/strict";
-import { fromText, toText } from "../../src/base/byte_string.ts";
-import { parseJson } from "../../src/json/parse.ts";
+import { decodeText, fromText, toText } from "../../src/base/byte_string.ts";
+import { numberOf } from "../../src/json/number.ts";
+import { parseStored } from "../../src/json/parse.ts";
+import { JsonSyntaxError } from "../../src/json/problems.ts";
 import { JsonWriter } from "../../src/json/serialize.ts";
 import { SeededRandom, testSeed } from "../_support/mod.ts";
 import { scaled } from "../_support/scale.ts";
 import { simulate } from "../_support/simulation/mod.ts";
-import { JsonSpace, utf8 } from "../unit/types/json/documents/_space.ts";
+import {
+  canonicalOf,
+  JsonSpace,
+  utf8,
+} from "../unit/types/json/documents/_space.ts";
 import { times } from "../unit/types/suite/_fixture.ts";
 import { LocalNode } from "../unit/types/suite/_node.ts";
 import { nodeOf } from "../unit/types/suite/_simulated.ts";
@@ -73,20 +79,6 @@ function valueText(random, depth, isPlain = false) {
   return `{${members}${space()}}`;
 }
 
-/** The core's canonical form of a text; undefined if it declines. */
-function canonicalText(core, bytes, depthMax = 127) {
-  const { x } = core;
-  const text = x.jsonParse(core.putBytes(bytes), bytes.length, depthMax);
-  if (text === 0) return undefined;
-  const length = x.jsonTextLength(text);
-  const ptr = x.alloc(length);
-  x.jsonTextRead(text, 0, length, ptr);
-  const canonical = core.bytes(ptr, length);
-  x.free(ptr);
-  x.jsonTextRelease(text);
-  return canonical;
-}
-
 function damage(random, bytes) {
   const all = [...bytes];
   const at = random.integer(0, all.length - 1);
@@ -103,34 +95,45 @@ function damage(random, bytes) {
   return new Uint8Array(all);
 }
 
-Deno.test("the core's canonical text is the parser's, and it accepts nothing that the parser refuses", async () => {
+/** The limits of serde_json that `JSON.parse` does not have. */
+const STRICTER =
+  /^(number out of range|lone leading|unexpected end of hex|recursion limit)/;
+
+Deno.test("the core accepts the texts that JSON.parse does, and keeps their values", async () => {
   const { core } = await JsonSpace.create();
   const random = new SeededRandom(testSeed());
   core.scratch(1024);
   const usedBytes = core.x.memoryUsed();
+  const native = (bytes) => {
+    try {
+      return JSON.stringify(JSON.parse(decodeText(bytes)));
+    } catch {
+      return undefined;
+    }
+  };
   for (let i = 0; i < scaled(20_000); i++) {
     const [isPlain, isDamaged] = [i % 2 === 0, i % 4 > 1];
     const valid = utf8(valueText(random, random.integer(0, 2), isPlain));
     const bytes = isDamaged ? damage(random, valid) : valid;
-    const depthMax = isDamaged ? random.integer(1, 2) : 2;
-    const text = canonicalText(core, bytes, depthMax);
     const told = `seed ${random.seed}: ${decoder.decode(bytes)}`;
-    if (text === undefined) assert(isDamaged || !isPlain, told);
-    else {
-      const root = parseJson(bytes, { depthMax, bytesMax: Infinity });
-      assert.equal(
-        decoder.decode(text),
-        decoder.decode(writer.write(root)),
-        told,
-      );
+    let text;
+    try {
+      text = canonicalOf(bytes, isDamaged ? random.integer(1, 2) : 2, core);
+    } catch (error) {
+      if (!(error instanceof JsonSyntaxError)) throw error;
+      assert(STRICTER.test(error.message) || !native(bytes), told);
+      assert(isDamaged || !isPlain, told);
+      continue;
     }
+    assert(native(bytes), told);
+    assert.equal(native(text), native(bytes), told);
+    assert.deepEqual(writer.write(parseStored(text)), text, told);
   }
   core.scratch(1024);
   assert.equal(core.x.memoryUsed(), usedBytes);
 });
 
-Deno.test("the core writes every double as the host does, however it was written", async () => {
-  const { core } = await JsonSpace.create();
+Deno.test("the core writes every double as the host does, however it was written", () => {
   const random = new SeededRandom(testSeed());
   const view = new DataView(new ArrayBuffer(8));
   const word = () =>
@@ -161,29 +164,40 @@ Deno.test("the core writes every double as the host does, however it was written
       .concat(times(10, () => `${2 ** random.integer(-1074, 1023)}`))
       .filter((text) => Number.isFinite(Number(text)));
     const bytes = utf8(`[${texts}]`);
-    const expected = decoder.decode(writer.write(parseJson(bytes))).split(",");
-    decoder.decode(canonicalText(core, bytes)).split(",").forEach((text, i) =>
+    const expected = decoder.decode(writer.write(texts.map(numberOf))).split(
+      ",",
+    );
+    decoder.decode(canonicalOf(bytes)).split(",").forEach((text, i) =>
       assert.equal(text, expected[i], texts[i])
     );
   }
 });
 
-Deno.test("the core takes wide objects and numbers that grow, and leaves repeated names to the host", async () => {
+Deno.test("the core takes wide objects, repeated names and numbers that grow", async () => {
   const space = await JsonSpace.create();
-  const names = (count) => times(count, (i) => `"k${i}":${i}`);
+  const names = (count, period = count) =>
+    times(count, (i) => `"k${i % period}":${i}`);
   const counts = [8, 12, 13, 1023, 1024, 1025, 30_000];
   for (
-    const [text, isTaken] of [
-      ['{"a":1,"\\u0061":2}', false],
-      ...counts.map((count) => [`{${names(count)},"k7":0}`, false]),
-      ...counts.map((count) => [`{${names(count)},"k":{"k7":0}}`, true]),
-      ...counts.map((count) => [`[${"1e15,".repeat(count)}1e2]`, true]),
+    const text of [
+      '{"a":1,"\\u0061":2}',
+      ...counts.map((count) => `{${names(count)},"k7":{${names(count, 3)}}}`),
+      ...counts.map((count) => `{${names(count)},"k":{"k7":0}}`),
+      ...[1, 70_000].map((period) =>
+        `{${names(200_000, period).map((one) => one.replace(/\d{3}$/, ""))}}`
+          .replaceAll(/:([,}])/g, ":0$1")
+      ),
     ]
   ) {
-    assert.equal(canonicalText(space.core, utf8(text)) !== undefined, isTaken);
     space.store("k", text);
-    const expected = decoder.decode(writer.write(parseJson(utf8(text))));
-    assert.equal(space.text("k"), expected);
+    assert(
+      space.text("k") === JSON.stringify(JSON.parse(text)),
+      text.slice(0, 99),
+    );
+  }
+  for (const count of counts) {
+    space.store("k", `[${"1e15,".repeat(count)}1e2]`);
+    assert(space.text("k") === `[${"1000000000000000.0,".repeat(count)}100.0]`);
   }
 });
 

@@ -1,9 +1,8 @@
 /**
  * Validates a JSON text and makes it canonical, in place and without a tree: it removes white
- * space and needless escapes, and writes doubles in their shortest form.
+ * space, needless escapes and repeated names, and writes doubles in their shortest form.
  *
- * It declines invalid texts, for which the host's parser has the messages, and those that
- * repeat a name or exceed a limit.
+ * Of a text that it declines, it notes the problem and its offset. src/json/input.ts words them.
  *
  *   | earlier output | gap | input .................... | padding, starting with a zero byte |
  *                    ^ output, which stays behind the input, so 16 bytes can be copied at once
@@ -11,10 +10,34 @@
 import { bytesCopy } from "../../base/bytes";
 import { parsedF64, parseF64, F64_ALLOW_RANGE } from "../../base/float_parse";
 import { isShortest } from "../../base/float_shortest";
-import { allocBuffer, free } from "../../base/memory";
+import { free, resizeBuffer } from "../../base/memory";
 import { eightDigits, parseI64, parseU64 } from "../../base/number";
-import { JSON_ARRAY_LENGTH_MAX, JSON_OBJECT_SIZE_MAX, JSON_STRING_BYTES_MAX, JSON_TEXT_BYTES_MAX } from "./constants";
-import { nameAdd, namesDiffer, namesFree } from "./names";
+import {
+  JSON_ARRAY_LENGTH_MAX,
+  JSON_BAD_ESCAPE,
+  JSON_BAD_NUMBER,
+  JSON_BAD_STRING_BYTE,
+  JSON_BAD_WORD,
+  JSON_LONE_SURROGATE,
+  JSON_LONG_ARRAY,
+  JSON_LONG_OBJECT,
+  JSON_LONG_STRING,
+  JSON_LONG_TEXT,
+  JSON_NO_ARRAY_END,
+  JSON_NO_COLON,
+  JSON_NO_KEY,
+  JSON_NO_MEMORY,
+  JSON_NO_OBJECT_END,
+  JSON_NO_SECOND_ESCAPE,
+  JSON_NO_VALUE,
+  JSON_NUMBER_RANGE,
+  JSON_OBJECT_SIZE_MAX,
+  JSON_STRING_BYTES_MAX,
+  JSON_TEXT_BYTES_MAX,
+  JSON_TOO_DEEP,
+  JSON_TRAILING,
+} from "./constants";
+import { membersMerge, mergedCount, nameAdd, NAME_COST_BYTES, namesFree } from "./names";
 import { DOUBLE_BYTES_MAX, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeDouble } from "./number";
 import { jsonTextOf } from "./rope";
 import {
@@ -61,6 +84,8 @@ const GAP_BYTES_MIN: u64 = 64;
 const GAP_SHARE_SHIFT: u64 = 6;
 /** No text grows more than `1e15,` does. */
 const GAP_FACTOR_MAX: u64 = 3;
+/** From so many members on, an object may be searched for repeated names before it ends. */
+const EARLY_MERGE_MEMBERS: u32 = 65536;
 
 const STATIC_BYTES: u32 = 20 * 1024;
 const staticOutput: u32 = <u32>memory.data(STATIC_BYTES, 16);
@@ -70,6 +95,17 @@ export let outputBytes: u32 = 0;
 let capacity: u32 = STATIC_BYTES;
 /** Whether the output has caught up with the input. */
 let isGapClosed: bool = false;
+let inputStart: u32 = 0;
+let inputEnd: u32 = 0;
+let problem: u32 = 0;
+let problemOffset: u32 = 0;
+
+/** Notes what is wrong with the byte at a cursor. */
+function decline(at: Cursor, why: u32): Cursor {
+  problem = why;
+  problemOffset = <u32>at - inputStart;
+  return DECLINED;
+}
 
 // @ts-ignore: decorator
 @inline
@@ -107,14 +143,16 @@ function skipSpace(at: Cursor): Cursor {
 
 // -------------------------------------------------------------------- strings
 
-/** The value of a `\uXXXX`; negative if it is none. */
+/** The value of the digits of a `\uXXXX`; negative if they are declined. */
 function codeUnitAt(at: Cursor): i32 {
-  if (peek(at) != BACKSLASH || peek(at + 1) != LETTER_U) return -1;
   let unit: u32 = 0;
   for (let i: u64 = 2; i < 6; i++) {
     const digit = peek(at + i) - ZERO;
     const letter = (peek(at + i) | LOWER_CASE) - LETTER_A;
-    if (digit > 9 && letter > 5) return -1;
+    if (digit > 9 && letter > 5) {
+      decline(<u32>at + 6 > inputEnd ? <u64>inputEnd : at + i, JSON_BAD_ESCAPE);
+      return -1;
+    }
     unit = unit << 4 | (digit <= 9 ? digit : letter + 10);
   }
   return <i32>unit;
@@ -146,14 +184,19 @@ function copyEscape(at: Cursor): Cursor {
   if (letter != LETTER_U) {
     let isKnown = letter == QUOTE || letter == BACKSLASH;
     for (let rest = ESCAPE_LETTERS; rest != 0 && !isKnown; rest >>= 8) isKnown = (<u32>rest & 255) == letter;
-    return isKnown && letter != 0 ? copy(at, 2) : DECLINED;
+    return isKnown && letter != 0 ? copy(at, 2) : decline(at + 1, JSON_BAD_ESCAPE);
   }
   const first = codeUnitAt(at);
   if (first < 0) return DECLINED;
   const high = <u32>first - 0xd800;
   if (high >= 0x800) return putCharacter(at + 6, <u32>first);
-  const low = <u32>codeUnitAt(at + 6) - 0xdc00;
-  return (high | low) < 0x400 ? putCharacter(at + 12, 0x10000 + (high << 10 | low)) : DECLINED;
+  if (high >= 0x400) return decline(at + 5, JSON_LONE_SURROGATE);
+  if (peek(at + 6) != BACKSLASH) return decline(at + 6, JSON_NO_SECOND_ESCAPE);
+  if (peek(at + 7) != LETTER_U) return decline(at + 7, JSON_NO_SECOND_ESCAPE);
+  const second = codeUnitAt(at + 6);
+  if (second < 0) return DECLINED;
+  const low = <u32>second - 0xdc00;
+  return low < 0x400 ? putCharacter(at + 12, 0x10000 + (high << 10 | low)) : decline(at + 11, JSON_LONE_SURROGATE);
 }
 
 /** The length of a well-formed UTF-8 sequence of several bytes (RFC 3629), or 0. */
@@ -176,12 +219,12 @@ function copyString(at: Cursor): Cursor {
     const special = i8x16.bitmask(v128.or(isSyntax, i8x16.lt_s(bytes, i8x16.splat(<i8>SPACE))));
     at = copy(at, <u32>ctz(special | 1 << 16));
     if (special == 0) continue;
-    if (peek(at) == QUOTE) return targetOf(at) - start <= JSON_STRING_BYTES_MAX ? at + BOTH : DECLINED;
+    if (peek(at) == QUOTE) return targetOf(at) - start <= JSON_STRING_BYTES_MAX ? at + BOTH : decline(at, JSON_LONG_STRING);
     if (peek(at) == BACKSLASH) at = copyEscape(at);
     else {
       do {
         const length = sequenceBytes(at);
-        if (length == 0) return DECLINED;
+        if (length == 0) return decline(at, JSON_BAD_STRING_BYTE);
         at = copy(at, length);
       } while (peek(at) >= 0x80);
     }
@@ -191,10 +234,10 @@ function copyString(at: Cursor): Cursor {
 
 // -------------------------------------------------------------------- numbers
 
-/** Copies one or more digits. */
+/** Copies one or more digits, or declines with a problem. */
 // @ts-ignore: decorator
 @inline
-function copyDigits(start: Cursor): Cursor {
+function copyDigits(start: Cursor, why: u32 = JSON_BAD_NUMBER): Cursor {
   let at = start;
   let count: u32;
   do {
@@ -202,7 +245,7 @@ function copyDigits(start: Cursor): Cursor {
     count = <u32>ctz(others | 1 << 16);
     at = copy(at, count);
   } while (count == 16);
-  return at == start ? DECLINED : at;
+  return at == start ? decline(at, why) : at;
 }
 
 /** Appends the digits of a range to a number. */
@@ -236,7 +279,8 @@ function isCanonicalDecimal(start: u32, point: u32, end: u32): bool {
 
 /** Writes the number that was copied last again, as a double. */
 function rewriteDouble(number: u32, at: Cursor): Cursor {
-  if (at == DECLINED || !parseF64(number, targetOf(at) - number, F64_ALLOW_RANGE) || !isFinite(parsedF64())) return DECLINED;
+  if (at == DECLINED) return DECLINED;
+  if (!parseF64(number, targetOf(at) - number, F64_ALLOW_RANGE) || !isFinite(parsedF64())) return decline(at - 1, JSON_NUMBER_RANGE);
   isGapClosed = <u32>at - number < DOUBLE_BYTES_MAX + PADDING_BYTES;
   return isGapClosed ? DECLINED : <u64>writeDouble(number, parsedF64()) << 32 | <u64><u32>at;
 }
@@ -245,8 +289,9 @@ function copyNumber(start: Cursor): Cursor {
   const number = targetOf(start);
   const first = copy(start, <u32>(peek(start) == MINUS));
   const isBelowOne = peek(first) == ZERO;
-  let at = isBelowOne ? copy(first, 1) : copyDigits(first);
+  let at = isBelowOne ? copy(first, 1) : copyDigits(first, first == start ? JSON_NO_VALUE : JSON_BAD_NUMBER);
   if (at == DECLINED) return DECLINED;
+  if (isBelowOne && peek(at) - ZERO <= 9) return decline(at, JSON_BAD_NUMBER);
   const point = targetOf(at);
   const hasPoint = peek(at) == POINT;
   if (hasPoint) {
@@ -268,32 +313,54 @@ function copyNumber(start: Cursor): Cursor {
 
 // ----------------------------------------------------------------- containers
 
+/** Merges the members of an object that have the same name, up to a cursor behind a value. */
+// @ts-ignore: decorator
+@inline
+function merge(at: Cursor, first: u32, end: u32): Cursor {
+  const target = membersMerge(first, end, targetOf(at));
+  return target == 0 ? decline(at, JSON_NO_MEMORY) : <u64>target << 32 | <u64><u32>at;
+}
+
 /** @param outerNames the names of the objects around the container */
 function copyContainer(at: Cursor, levelsLeft: u32, outerNames: u32): Cursor {
-  if (levelsLeft == 0) return DECLINED;
+  if (levelsLeft == 0) return decline(at, JSON_TOO_DEEP);
+  const start = targetOf(at);
   const closing = peek(at) == OPEN_BRACE ? CLOSE_BRACE : CLOSE_BRACKET;
   at = skipSpace(put(at + 1, peek(at)));
   if (peek(at) == closing) return put(at + 1, closing);
   let names = outerNames;
+  let earlyMerge = outerNames + EARLY_MERGE_MEMBERS;
   for (let left = closing == CLOSE_BRACE ? JSON_OBJECT_SIZE_MAX : JSON_ARRAY_LENGTH_MAX; left != 0; left--) {
     if (closing == CLOSE_BRACE) {
-      if (peek(at) != QUOTE) return DECLINED;
-      const name = targetOf(at) + 1;
+      if (peek(at) != QUOTE) return decline(at, JSON_NO_KEY);
+      const name = targetOf(at);
       at = copyString(at);
-      if (at == DECLINED || !nameAdd(names++, name, targetOf(at))) return DECLINED;
+      if (at == DECLINED) return DECLINED;
+      if (!nameAdd(names++, name, targetOf(at))) return decline(at, JSON_NO_MEMORY);
       at = skipSpace(at);
-      if (peek(at) != COLON) return DECLINED;
+      if (peek(at) != COLON) return decline(at, JSON_NO_COLON);
       at = skipSpace(put(at + 1, COLON));
     }
     at = isContainer(at) ? copyContainer(at, levelsLeft - 1, names) : copyScalar(at);
     if (at == DECLINED) return DECLINED;
     at = skipSpace(at);
     if (peek(at) != COMMA) {
-      return peek(at) == closing && (names - outerNames < 2 || namesDiffer(outerNames, names)) ? put(at + 1, closing) : DECLINED;
+      if (peek(at) != closing) return decline(at, closing == CLOSE_BRACE ? JSON_NO_OBJECT_END : JSON_NO_ARRAY_END);
+      if (names - outerNames >= 2) at = merge(at, outerNames, names);
+      return at == DECLINED ? DECLINED : put(at + 1, closing);
+    }
+    if (names == earlyMerge) {
+      // Repeated names must not take more memory than their text.
+      if ((names - outerNames) * NAME_COST_BYTES > targetOf(at) - start) {
+        at = merge(at, outerNames, names);
+        if (at == DECLINED) return DECLINED;
+        names = outerNames + mergedCount;
+      }
+      earlyMerge = names + max(names - outerNames, EARLY_MERGE_MEMBERS);
     }
     at = skipSpace(put(at + 1, COMMA));
   }
-  return DECLINED;
+  return decline(at, closing == CLOSE_BRACE ? JSON_LONG_OBJECT : JSON_LONG_ARRAY);
 }
 
 // @ts-ignore: decorator
@@ -310,7 +377,16 @@ function copyScalar(at: Cursor): Cursor {
   if (byte < COLON) return copyNumber(at);
   const word = load<u32>(<u32>at);
   if (word == WORD_TRUE || word == WORD_NULL) return copy(at, 4);
-  return word == WORD_FALS && peek(at + 4) == LETTER_E ? copy(at, 5) : DECLINED;
+  return word == WORD_FALS && peek(at + 4) == LETTER_E ? copy(at, 5) : declineWord(at);
+}
+
+/** Declines the first byte that does not belong to `true`, `false` or `null`. */
+function declineWord(start: Cursor): Cursor {
+  const byte = peek(start);
+  let word = byte == (WORD_TRUE & 255) ? WORD_TRUE : byte == (WORD_NULL & 255) ? WORD_NULL : WORD_FALS;
+  let at = start;
+  for (; word != 0 && peek(at) == (word & 255); word >>= 8) at++;
+  return decline(at, at == start ? JSON_NO_VALUE : JSON_BAD_WORD);
 }
 
 // --------------------------------------------------------------------- output
@@ -327,16 +403,15 @@ export function outputReset(): void {
 export function outputReserve(bytes: u64): u32 {
   const needed = <u64>outputBytes + bytes;
   if (needed <= <u64>capacity) return output + outputBytes;
-  const kept = outputBytes;
   // Twice what it has, so that many values take linear time.
-  const larger = needed + kept > <u64>u32.MAX_VALUE ? 0 : allocBuffer(<u32>needed + kept);
+  const wanted = needed + outputBytes;
+  if (outputBytes == 0) outputReset();
+  const larger = wanted > <u64>u32.MAX_VALUE ? 0 : resizeBuffer(output == staticOutput ? 0 : output, <u32>wanted);
   if (larger == 0) return 0;
-  memory.copy(larger, output, kept);
-  outputReset();
+  if (output == staticOutput) memory.copy(larger, output, outputBytes);
   output = larger;
-  capacity = <u32>needed + kept;
-  outputBytes = kept;
-  return output + kept;
+  capacity = <u32>wanted;
+  return output + outputBytes;
 }
 
 /** Adds bytes to the output as they are; false when out of memory. */
@@ -348,39 +423,59 @@ export function outputAdd(ptr: u32, length: u32): bool {
   return true;
 }
 
-function addBehindGap(ptr: u32, length: u32, levelsMax: u32, gapBytes: u64): bool {
+/** Adds a byte of syntax to the output; false when out of memory. */
+export function outputAddByte(byte: u32): bool {
+  const target = outputReserve(1);
+  if (target == 0) return false;
+  store<u8>(target, <u8>byte);
+  outputBytes++;
+  return true;
+}
+
+function addBehindGap(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool, gapBytes: u64): bool {
   isGapClosed = false;
+  problem = JSON_NO_MEMORY;
   const target = outputReserve(gapBytes + length + PADDING_BYTES);
   if (target == 0) return false;
-  const input = target + <u32>gapBytes;
-  bytesCopy(input, ptr, length);
-  store<u8>(input + length, 0);
-  const start = skipSpace(<u64>target << 32 | <u64>input);
-  const at = isContainer(start) ? copyContainer(start, levelsMax, 0) : copyScalar(start);
+  inputStart = target + <u32>gapBytes;
+  inputEnd = inputStart + length;
+  bytesCopy(inputStart, ptr, length);
+  store<u8>(inputEnd, 0);
+  const start = skipSpace(<u64>target << 32 | <u64>inputStart);
+  let at = isContainer(start) ? copyContainer(start, levelsMax, 0) : copyScalar(start);
   namesFree();
-  if (at == DECLINED || <u32>skipSpace(at) != input + length) return false;
+  if (at != DECLINED && !isPrefix && <u32>skipSpace(at) != inputEnd) at = decline(skipSpace(at), JSON_TRAILING);
+  if (at != DECLINED && targetOf(at) - output > JSON_TEXT_BYTES_MAX) at = decline(at, JSON_LONG_TEXT);
+  if (at == DECLINED) return false;
   outputBytes = targetOf(at) - output;
   return true;
 }
 
-/** Adds the canonical form of a JSON text to the output; false if it is declined, or out of memory. */
-export function outputAddJson(ptr: u32, length: u32, levelsMax: u32): bool {
-  return addBehindGap(ptr, length, levelsMax, GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT)) ||
-    isGapClosed && addBehindGap(ptr, length, levelsMax, GAP_BYTES_MIN + <u64>length * GAP_FACTOR_MAX);
+/**
+ * Adds the canonical form of a JSON text to the output; false if there is a `jsonProblem`.
+ * With `isPrefix`, what follows the value is ignored.
+ */
+export function outputAddJson(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool): bool {
+  const gapBytesMax = GAP_BYTES_MIN + <u64>length * GAP_FACTOR_MAX;
+  let gapBytes = GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT);
+  for (; !addBehindGap(ptr, length, levelsMax, isPrefix, gapBytes); gapBytes = min(gapBytes << 3, gapBytesMax)) {
+    if (!isGapClosed || gapBytes == gapBytesMax) return false;
+  }
+  return true;
 }
 
-let wasDeclined: bool = false;
-
-/** The rope of a JSON text; 0 if `jsonWasDeclined`, or else when out of memory. */
-export function jsonParse(ptr: u32, length: u32, levelsMax: u32): u32 {
-  outputReset();
-  const hasRoom = outputReserve(GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT) + length + PADDING_BYTES) != 0;
-  wasDeclined = hasRoom && !outputAddJson(ptr, length, levelsMax);
-  const text = outputBytes == 0 || outputBytes > JSON_TEXT_BYTES_MAX ? 0 : jsonTextOf(output, outputBytes);
+/** Empties the output, and returns the rope of what it had; 0 when out of memory. */
+export function outputTake(): u32 {
+  const text = jsonTextOf(output, outputBytes);
   outputReset();
   return text;
 }
 
-export function jsonWasDeclined(): bool {
-  return wasDeclined;
+/** Why the last text was declined, and the offset of the offending byte, which may be its length. */
+export function jsonProblem(): u32 {
+  return problem;
+}
+
+export function jsonProblemOffset(): u32 {
+  return problemOffset;
 }

@@ -24,7 +24,14 @@ export {
 } from "./paged";
 export { jsonPagesFill } from "./paged_fill";
 export { jsonPagesText } from "./paged_text";
-export { jsonParse, jsonWasDeclined } from "./canonical";
+export {
+  jsonProblem,
+  jsonProblemOffset,
+  outputAddByte as jsonInputAddByte,
+  outputAddJson as jsonInputAdd,
+  outputReset as jsonInputReset,
+  outputTake as jsonInputTake,
+} from "./canonical";
 export {
   jsonPieceEnd,
   jsonPieceStart,
@@ -35,6 +42,6 @@ export {
   jsonTextRead,
   jsonTextRelease,
   jsonTextRetain,
-  jsonTextSplice,
+  jsonTextSpliceFrom,
 } from "./rope";
 export { jsonMentions, jsonSeek, jsonSeekCommas } from "./scan";

@@ -10,7 +10,7 @@ import { argWord, WORD_NX, WORD_XX } from "../../commands/lane_words";
 import { effectsRecording } from "../../keyspace/effects_log";
 import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import { replyArray, replyBulk, replyDouble, replyInteger, replyOk, replyProtocol } from "../../resp/reply";
-import { output, outputAdd, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
+import { output, outputAdd, outputAddByte, outputAddJson, outputBytes, outputReserve, outputReset } from "./canonical";
 import { JSON_STRING_BYTES_MAX, JSON_TEXT_BYTES_MAX } from "./constants";
 import { peekPlace, replyCount, replyMatch, stringLength, target } from "./lane_read";
 import { DOUBLE_BYTES_MAX, writeDouble } from "./number";
@@ -40,13 +40,8 @@ declare function hostAnnounceJson(): bool;
 /** Deeper values are left to the handler, which knows the limit. */
 const LEVELS_MAX: u32 = 64;
 
-/** A number, a word or a single byte on its way to the output. */
+/** A number or a word on its way into the text. */
 const token: u32 = <u32>memory.data(DOUBLE_BYTES_MAX + 1);
-
-function addByte(byte: u32): bool {
-  store<u8>(token, <u8>byte);
-  return outputAdd(token, 1);
-}
 
 /** The longest text, or fragment, that a kernel may leave. */
 function textBytesMax(): f64 {
@@ -55,7 +50,7 @@ function textBytesMax(): f64 {
 }
 
 function addArgument(index: u32): bool {
-  return <f64>argLength(index) <= textBytesMax() && outputAddJson(argPtr(index), argLength(index), LEVELS_MAX);
+  return <f64>argLength(index) <= textBytesMax() && outputAddJson(argPtr(index), argLength(index), LEVELS_MAX, false);
 }
 
 function mayStore(textBytes: f64): bool {
@@ -92,8 +87,8 @@ function create(): bool {
 }
 
 function addMember(): bool {
-  return (place.separator == place.parent + 1 || addByte(COMMA)) && outputAdd(lastName, place.nameBytes) &&
-    addByte(COLON) && addArgument(3) && commit(place.separator, place.separator);
+  return (place.separator == place.parent + 1 || outputAddByte(COMMA)) && outputAdd(lastName, place.nameBytes) &&
+    outputAddByte(COLON) && addArgument(3) && commit(place.separator, place.separator);
 }
 
 /** Removes the member, whose value has this end, with one of its commas. */
@@ -193,7 +188,7 @@ function laneArrappend(): bool {
   if (peekPlace(4, ELEMENTS_MAX) != Match.Found || byteAt(place.start) != OPEN_BRACKET) return false;
   let count = countMembers();
   for (let i: u32 = 3; i < frameArgc; i++) {
-    if (count++ != 0 && !addByte(COMMA) || !addArgument(i)) return false;
+    if (count++ != 0 && !outputAddByte(COMMA) || !addArgument(i)) return false;
   }
   if (!commit(place.closing, place.closing)) return false;
   replyCount(count);

@@ -189,7 +189,7 @@ function setFilter(leaf: Node, filter: u32): void {
 }
 
 /** The length of the string at an address, with its quotes; `length` or more if nothing follows it. */
-function stringBytes(ptr: u32, length: u32): u32 {
+export function stringBytes(ptr: u32, length: u32): u32 {
   let at: u32 = 1;
   for (let byte: u32 = 0; at < length && byte != QUOTE; at += byte == BACKSLASH ? 2 : 1) byte = load<u8>(ptr + at);
   return at;

@@ -222,6 +222,8 @@ export class Splice {
   text: u32;
   start: u32;
   end: u32;
+  /** The new bytes: at an address, or at an offset of `source` if that is a text. */
+  source: u32;
   ptr: u32;
   length: u32;
   next: u32;
@@ -232,12 +234,20 @@ export class Splice {
 const splice = changetype<Splice>(memory.data(offsetof<Splice>(), 4));
 const staged: u32 = <u32>memory.data(PIECE_BYTES_MAX, 16);
 
+/** Copies a range of the new bytes. */
+// @ts-ignore: decorator
+@inline
+function readNew(from: u32, to: u32, target: u32): void {
+  if (splice.source == 0) bytesCopy(target, splice.ptr + from, to - from);
+  else jsonTextRead(splice.source, splice.ptr + from, splice.ptr + to, target);
+}
+
 /** Copies a range of the text that the splice leaves. */
 function readSpliced(from: u32, to: u32, target: u32): void {
   const start = splice.start, behind = splice.start + splice.length;
   if (from < start) jsonTextRead(splice.text, from, min(to, start), target);
   const first = max(from, start), last = min(to, behind);
-  if (first < last) bytesCopy(target + first - from, splice.ptr + first - start, last - first);
+  if (first < last) readNew(first - start, last - start, target + first - from);
   const rest = max(from, behind);
   if (rest < to) jsonTextRead(splice.text, rest - behind + splice.end, to - behind + splice.end, target + rest - from);
 }
@@ -272,18 +282,19 @@ function build(height: u32): u32 {
   return text;
 }
 
-function beginSplice(text: u32, start: u32, end: u32, ptr: u32, length: u32): void {
+function beginSplice(text: u32, start: u32, end: u32, source: u32, ptr: u32, length: u32): void {
   isOutOfMemory = false;
   splice.text = text;
   splice.start = start;
   splice.end = end;
+  splice.source = source;
   splice.ptr = ptr;
   splice.length = length;
 }
 
 /** The rope of a canonical text; 0 when out of memory. */
 export function jsonTextOf(ptr: u32, length: u32): u32 {
-  beginSplice(0, 0, 0, ptr, length);
+  beginSplice(0, 0, 0, 0, ptr, length);
   if (length <= PIECE_BYTES_MAX) {
     const leaf = leafNew(length, false);
     if (leaf != 0) bytesCopy(leaf + LEAF_HEAD_BYTES, ptr, length);
@@ -352,7 +363,7 @@ function spliceLeaf(text: u32, offset: u32, isOwned: bool): u32 {
   } else if (isOwned && tightBlockBytes(LEAF_HEAD_BYTES + bytes) == tightBlockBytes(LEAF_HEAD_BYTES + node.bytes)) {
     const at = text + LEAF_HEAD_BYTES + splice.start - offset;
     if (bytes != node.bytes) bytesMove(at + splice.length, at + splice.end - splice.start, offset + node.bytes - splice.end);
-    bytesCopy(at, splice.ptr, splice.length);
+    readNew(0, splice.length, at);
   } else {
     const leaf = leafNew(bytes, node.startsInString);
     if (leaf != 0) readSpliced(offset, offset + bytes, leaf + LEAF_HEAD_BYTES);
@@ -385,8 +396,13 @@ function spliceLeaves(text: u32): u32 {
  * and returns that of the result. When out of memory it returns 0, and nothing has changed.
  */
 export function jsonTextSplice(text: u32, start: u32, end: u32, ptr: u32, length: u32): u32 {
+  return jsonTextSpliceFrom(text, start, end, 0, ptr, length);
+}
+
+/** `jsonTextSplice` with bytes at an offset of another text. */
+export function jsonTextSpliceFrom(text: u32, start: u32, end: u32, source: u32, offset: u32, length: u32): u32 {
   if (start > end || end > jsonTextLength(text)) unreachable();
-  beginSplice(text, start, end, ptr, length);
+  beginSplice(text, start, end, source, offset, length);
   const leaf = leafAt(text, start);
   const bytes = jsonTextLength(leaf) - (end - start) + length;
   const isWithinLeaf = end - leafStart <= jsonTextLength(leaf) && bytes <= PIECE_BYTES_MAX &&

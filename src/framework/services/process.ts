@@ -64,6 +64,8 @@ export interface ServerState {
   isLoading: boolean;
   /** Present while commands are loaded of which the release is not known. */
   unsignedLog: UnsignedLog | undefined;
+  /** Present while a log is loaded: the semantics of its commands (src/base/semantics.ts). */
+  logSemantics?: number;
   /** A script has been suspended, or runs on after it was: others may only wait. */
   isScriptBusy: boolean;
   /** Expired keys stay until the master removes them. */

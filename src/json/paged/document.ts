@@ -8,6 +8,7 @@ import type { JsonDocument } from "../edit.ts";
 import { CHARACTERS_A_STEP } from "../limits.ts";
 import { parseStored } from "../parse.ts";
 import { JsonWriter } from "../serialize.ts";
+import { type NewValue, Span } from "../span.ts";
 import { OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
 import { TextDocument, textOf } from "../text/document.ts";
 import type { JsonValue } from "../value.ts";
@@ -47,15 +48,17 @@ export class FragmentSlot {
 /** An array or object that is one record. */
 class Fragment extends TextDocument {
   readonly #slot: FragmentSlot;
-  readonly #store: (bytes: Uint8Array) => void;
+  readonly #store: (text: Span) => void;
+  /** The text while the core does not have it. */
   #bytes: Uint8Array;
+  #bytesVersion = 0;
   #storedVersion = 0;
 
   constructor(
     slot: FragmentSlot,
     work: JsonWork,
     bytes: Uint8Array,
-    store: (bytes: Uint8Array) => void,
+    store: (text: Span) => void,
   ) {
     super(slot.core, work, 0);
     this.#slot = slot;
@@ -66,6 +69,7 @@ class Fragment extends TextDocument {
   protected override load(): number {
     const slot = this.#slot;
     slot.writeBack();
+    if (slot.fragment !== undefined) slot.fragment.#keepBytes();
     slot.clear();
     const text = textOf(slot.core, this.#bytes);
     slot.fragment = this;
@@ -75,7 +79,13 @@ class Fragment extends TextDocument {
   writeBack(): void {
     if (this.#storedVersion === this.version) return;
     this.#storedVersion = this.version;
-    this.#store(this.#bytes = this.copy(0, this.length));
+    this.#store(this.span());
+  }
+
+  #keepBytes(): void {
+    if (this.#bytesVersion === this.version) return;
+    this.#bytesVersion = this.version;
+    this.#bytes = this.copy(0, this.length);
   }
 }
 
@@ -135,8 +145,7 @@ class Container implements Members {
       ? pages.stringText(stored)
       : stored;
     const { length } = value;
-    const store = (bytes: Uint8Array): void =>
-      void this.#sinkOf(key)(undefined, bytes);
+    const store = (text: Span): void => this.set(key, text);
     const isFragment = value[0] === OPEN_BRACE || value[0] === OPEN_BRACKET;
     if (!isFragment) work.step(length / CHARACTERS_A_STEP);
     const found = isFragment
@@ -153,14 +162,15 @@ class Container implements Members {
       : pages.replacing(this.#rankOf(key));
   }
 
-  set(key: string | number, value: JsonValue): void {
-    this.#sinkOf(key)(undefined, bytesOf(value));
+  set(key: string | number, value: NewValue): void {
+    const text = value instanceof Span ? value : bytesOf(value);
+    this.#sinkOf(key)(undefined, text);
   }
 
-  insert(index: number, values: readonly JsonValue[]): void {
+  insert(index: number, elements: Span): void {
     const { pages } = this.#document;
     const sink = pages.inserting(this.#number, index);
-    for (const value of values) sink(undefined, bytesOf(value));
+    elements.forEach((element) => sink(undefined, element));
   }
 
   remove(key: string | number, count: number): void {
@@ -185,7 +195,7 @@ export class PagedDocument implements JsonDocument {
     return this.#top.get(0)!;
   }
 
-  set root(value: JsonValue) {
+  setRoot(value: NewValue): void {
     this.#top.set(0, value);
   }
 

@@ -3,9 +3,12 @@
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { JsonEdit } from "../edit.ts";
+import { parseBytes } from "../input.ts";
 import { TEXT_BYTES_MAX } from "../limits.ts";
-import { JsonSyntaxError, JsonTooLarge } from "../problems.ts";
-import type { JsonWork } from "../work.ts";
+import { exceeded, isRefusal, JsonTooLarge } from "../problems.ts";
+import type { Span } from "../span.ts";
+import { TextDocument } from "../text/document.ts";
+import { JsonWork } from "../work.ts";
 import { FragmentSlot, PagedDocument } from "./document.ts";
 import { DocumentPages, TOP } from "./pages.ts";
 import { TextSplitter } from "./splitter.ts";
@@ -22,7 +25,7 @@ function isJson(work: () => void): boolean {
     work();
     return true;
   } catch (error) {
-    if (error instanceof JsonSyntaxError) return false;
+    if (isRefusal(error)) return false;
     throw error;
   }
 }
@@ -71,17 +74,35 @@ export class PagedDocuments {
 
   /** A loader for one document of a file. Its head may leave memory between two pieces. */
   loader(): PieceLoader {
-    const pages = new DocumentPages(this.#core, 0);
+    const core = this.#core;
+    const pages = new DocumentPages(core, 0);
+    const work = new JsonWork();
+    let text = 0;
+    const release = (): void => {
+      core.x.jsonTextRelease(text);
+      text = 0;
+    };
+    const parse = (bytes: Uint8Array, depthMax: number): Span => {
+      release();
+      text = parseBytes(core, bytes, { depthMax, isPrefix: false });
+      return new TextDocument(core, work, text).span();
+    };
     const splitter = new TextSplitter(
       pages.inserting(TOP, 0),
-      this.#core.x.jsonFragmentBytes(),
+      core.x.jsonFragmentBytes(),
+      parse,
     );
-    return (head, piece, isLast) =>
-      isJson(() => {
-        pages.head = head;
-        splitter.push(piece);
-        if (isLast) splitter.end();
-      });
+    return (head, piece, isLast) => {
+      try {
+        return isJson(() => {
+          pages.head = head;
+          splitter.push(piece);
+          if (isLast) splitter.end();
+        });
+      } finally {
+        release();
+      }
+    };
   }
 
   /** As `JsonDocuments.edit`. */
@@ -102,7 +123,7 @@ export class PagedDocuments {
       result = change(new JsonEdit(document, work));
       const limit = work.isReplay ? Infinity : TEXT_BYTES_MAX;
       if (document.pages.textLength > Math.max(textLength, limit)) {
-        throw new JsonTooLarge();
+        throw exceeded("document");
       }
     } catch (error) {
       this.slot.clear();

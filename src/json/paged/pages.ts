@@ -11,6 +11,7 @@ import {
 } from "../../core/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
+import { Span } from "../span.ts";
 import { OPEN_BRACE, OPEN_BRACKET, QUOTE } from "../syntax.ts";
 import { TextDocument, textOf } from "../text/document.ts";
 import { JsonWork } from "../work.ts";
@@ -100,7 +101,7 @@ export class DocumentPages {
 
   /** Makes a text of the core the root of an empty document. */
   fill(text: number): void {
-    this.#storeText(undefined, text, this.#inserter(TOP, 0));
+    this.#storeText(undefined, this.#spanOf(text), this.#inserter(TOP, 0));
   }
 
   /** A sink that adds or replaces the value of an object's key. */
@@ -154,39 +155,43 @@ export class DocumentPages {
           this.#store(JSON_OBJECT, key, NO_NUMBER, write),
         );
       }
+      if (value instanceof Span) return void this.#storeText(key, value, write);
       if (value.length <= x.jsonFragmentBytes()) {
         return void this.#store(JSON_FRAGMENT, key, value, write);
       }
       const text = textOf(this.#core, value);
       try {
-        this.#storeText(key, text, write);
+        this.#storeText(key, this.#spanOf(text), write);
       } finally {
         x.jsonTextRelease(text);
       }
     };
   }
 
-  #storeText(key: Uint8Array | undefined, text: number, write: Write): void {
+  #spanOf(text: number): Span {
+    return new TextDocument(this.#core, new JsonWork(), text).span();
+  }
+
+  #storeText(key: Uint8Array | undefined, span: Span, write: Write): void {
     const { x } = this.#core;
-    const view = new TextDocument(this.#core, new JsonWork(), text);
-    const { length } = view;
-    const kind = KINDS.get(view.byteAt(0));
-    if (kind === undefined || length <= x.jsonFragmentBytes()) {
-      return void this.#store(JSON_FRAGMENT, key, view.copy(0, length), write);
+    const { source: { text }, start, end } = span;
+    const kind = KINDS.get(span.firstByte);
+    if (kind === undefined || span.length <= x.jsonFragmentBytes()) {
+      return void this.#store(JSON_FRAGMENT, key, span, write);
     }
     const numbers = kind === JSON_STRING
       ? new Uint8Array(
-        Float64Array.of(0, x.jsonStringLength(text, 0, length)).buffer,
+        Float64Array.of(0, x.jsonStringLength(text, start, end)).buffer,
       )
       : NO_NUMBER;
     const container = this.#store(kind, key, numbers, write);
-    x.jsonPagesFill(this.head, container, text, 0, length);
+    x.jsonPagesFill(this.head, container, text, start, end);
   }
 
   #store(
     kind: number,
     key: Uint8Array = NO_KEY,
-    value: Uint8Array,
+    value: Uint8Array | Span,
     write: Write,
   ): number {
     const core = this.#core;
@@ -198,7 +203,10 @@ export class DocumentPages {
       core.u8[ptr] = kind;
       core.dataView.setUint32(ptr + 1, key.length, true);
       core.u8.set(key, ptr + JSON_MEMBER_HEAD_BYTES);
-      core.u8.set(value, ptr + JSON_MEMBER_HEAD_BYTES + key.length);
+      const at = ptr + JSON_MEMBER_HEAD_BYTES + key.length;
+      if (value instanceof Span) {
+        core.x.jsonTextRead(value.source.text, value.start, value.end, at);
+      } else core.u8.set(value, at);
       return write(ptr, bytes);
     } finally {
       core.x.free(ptr);

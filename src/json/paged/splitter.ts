@@ -4,9 +4,8 @@
  */
 
 import { DOCUMENT_DEPTH_MAX } from "../limits.ts";
-import { parseJson } from "../parse.ts";
 import { JsonSyntaxError } from "../problems.ts";
-import { JsonWriter } from "../serialize.ts";
+import type { Span } from "../span.ts";
 import {
   BACKSLASH,
   CLOSE_BRACE,
@@ -21,7 +20,7 @@ import {
 const NOWHERE = -1;
 
 /** Canonical text, or a new container that is empty so far. */
-export type MemberValue = Uint8Array | "array" | "object";
+export type MemberValue = Uint8Array | Span | "array" | "object";
 
 /** Takes the members of one container in order. For a container, it returns the sink of that. */
 export type MemberSink = (
@@ -39,7 +38,8 @@ interface Level {
   hasValue: boolean;
 }
 
-const writer = new JsonWriter(Infinity);
+/** Validates a text of so many levels at most. The result is valid until the next call. */
+export type Parse = (text: Uint8Array, depthMax: number) => Span;
 
 function isBlank(bytes: Uint8Array): boolean {
   return bytes.every((byte) =>
@@ -55,6 +55,7 @@ function check(condition: boolean): void {
 export class TextSplitter {
   readonly #levels: Level[];
   readonly #fragmentBytes: number;
+  readonly #parse: Parse;
   #bytes = new Uint8Array(0);
   #length = 0;
   /** Offsets of the current member: its start, its colon, its bracket or brace, and the next byte. */
@@ -66,7 +67,8 @@ export class TextSplitter {
   #isInString = false;
 
   /** @param sink gets the value, without a key */
-  constructor(sink: MemberSink, fragmentBytes: number) {
+  constructor(sink: MemberSink, fragmentBytes: number, parse: Parse) {
+    this.#parse = parse;
     this.#levels = [{ sink, closing: NOWHERE, members: 0, hasValue: false }];
     this.#fragmentBytes = fragmentBytes;
   }
@@ -141,10 +143,9 @@ export class TextSplitter {
     this.#depth = 0;
   }
 
-  #canonical(text: Uint8Array): Uint8Array {
+  #canonical(text: Uint8Array): Span {
     const depthMax = DOCUMENT_DEPTH_MAX - (this.#levels.length - 1);
-    const root = parseJson(text, { depthMax, bytesMax: Infinity });
-    return writer.write(root).slice();
+    return this.#parse(text, depthMax);
   }
 
   /** The key of the current member, and the text from behind that up to an offset. */
@@ -155,8 +156,8 @@ export class TextSplitter {
     }
     check(this.#colon !== NOWHERE);
     const key = this.#canonical(bytes.subarray(this.#start, this.#colon));
-    check(key[0] === QUOTE);
-    return [key, bytes.subarray(this.#colon + 1, end)];
+    check(key.firstByte === QUOTE);
+    return [key.read().slice(), bytes.subarray(this.#colon + 1, end)];
   }
 
   /** The current member is too long for a fragment: its own members are read instead. */

@@ -11,7 +11,11 @@ import {
   JSONPathError,
   type JSONPathQuery,
 } from "json-p3";
-import { toText } from "../../base/byte_string.ts";
+import {
+  type ByteString,
+  decodeText,
+  type Text,
+} from "../../base/byte_string.ts";
 import { isStackOverflow } from "../../base/engine_limits.ts";
 import { LinkedMap } from "../../base/linked_map.ts";
 import {
@@ -19,7 +23,7 @@ import {
   CACHED_PATHS_MAX,
   STEPS_PER_PATH_CHARACTER,
 } from "../limits.ts";
-import { JsonLimitError, JsonPathError } from "../problems.ts";
+import { JsonLimitError, JsonPathError, pathNotText } from "../problems.ts";
 import type { JsonValue } from "../value.ts";
 import { JsonWork } from "../work.ts";
 import { findNodes, findValues, staticKeysOf } from "./evaluate.ts";
@@ -54,13 +58,19 @@ environment.functionRegister.set(REGEX_FUNCTION, {
   },
 });
 
+// The parser refuses control characters even as `\u001f`, which RFC 9535 allows. RedisJSON
+// takes them unescaped.
+Object.assign(Reflect.get(environment, "parser"), {
+  stringFromCodePoint: (codePoint: number) => String.fromCodePoint(codePoint),
+});
+
 /** The class is not exported. */
 const DescendantSegment = environment.compile("$..*").segments[0].constructor;
 
 /** A path as a client gave it, ready to be followed. */
 export class JsonPath {
   /** As it came. */
-  readonly text: string;
+  readonly text: Text;
   /** Commands reply differently to legacy paths. */
   readonly isLegacy: boolean;
   /**
@@ -71,7 +81,7 @@ export class JsonPath {
   readonly #segments: readonly JsonSegment[];
 
   /** @throws JsonPathError */
-  constructor(text: string) {
+  constructor(text: Text) {
     this.text = text;
     this.isLegacy = isLegacyPath(text);
     this.#segments = compileText(withRoot(text));
@@ -196,12 +206,14 @@ const compiled = new LinkedMap<JsonPath>(0);
  * @throws JsonPathError, JsonLimitError
  */
 export function compilePath(
-  byteString: string,
+  byteString: ByteString,
   work = new JsonWork(),
 ): JsonPath {
   let path = compiled.get(byteString);
   if (path !== undefined) return path;
-  path = new JsonPath(toText(byteString));
+  const text = decodeText(byteString);
+  if (text === undefined) throw pathNotText();
+  path = new JsonPath(text);
   work.step(byteString.length * STEPS_PER_PATH_CHARACTER);
   if (byteString.length > CACHED_PATH_LENGTH_MAX) return path;
   if (compiled.size >= CACHED_PATHS_MAX) compiled.delete(compiled.oldest!);

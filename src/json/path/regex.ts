@@ -3,19 +3,24 @@
 import { LinkedMap } from "../../base/linked_map.ts";
 import { LinearRegex, parsingSteps } from "../../base/linear_regex.ts";
 import { CHARACTERS_A_STEP, REGEX_LENGTH_MAX } from "../limits.ts";
-import { JsonLimitError } from "../problems.ts";
+import { JsonLimitError, JsonPathError } from "../problems.ts";
 import type { JsonWork } from "../work.ts";
 import { firstRegex, mayMatchDifferently } from "./first_regex.ts";
-import { fromIRegexp, fromRust, type RegexKind } from "./regex_syntax.ts";
+import {
+  fromIRegexp,
+  fromRust,
+  plainRust,
+  type RegexKind,
+} from "./regex_syntax.ts";
 
 const CACHE_MAX = 64;
-/** By kind and pattern; null for those that are not valid. */
+/** By kind, origin and pattern; null for those that are not valid. */
 const cache = new LinkedMap<LinearRegex | null>(0);
 
 /**
- * Whether a text matches; no text matches a pattern that is not valid.
+ * Whether a text matches.
  *
- * @throws JsonLimitError
+ * @throws JsonLimitError, JsonPathError
  */
 export function isMatch(
   kind: RegexKind,
@@ -29,7 +34,13 @@ export function isMatch(
   }
   work.step(1 + pattern.length / CHARACTERS_A_STEP);
   const expression = compiled(kind, pattern, work);
-  if (expression === null) return false;
+  if (expression === null) {
+    throw new JsonPathError(
+      `ERR invalid or unsupported regular expression ${
+        JSON.stringify(pattern)
+      }`,
+    );
+  }
   const matches = expression.test(text);
   if (matches === undefined) {
     throw new JsonLimitError("ERR text too long for the regular expression");
@@ -38,7 +49,7 @@ export function isMatch(
   return matches;
 }
 
-/** The command has run before, perhaps elsewhere: no limit applies. */
+/** The command has run before, perhaps elsewhere: no limit applies, and an invalid pattern matches nothing. */
 function isMatchInReplay(
   kind: RegexKind,
   text: string,
@@ -69,7 +80,7 @@ function compiled(
   pattern: string,
   work: JsonWork,
 ): LinearRegex | null {
-  const name = `${kind} ${pattern}`;
+  const name = `${kind} ${+work.isReplay} ${work.semantics} ${pattern}`;
   let expression = cache.get(name);
   if (expression === undefined) {
     expression = compile(kind, pattern, work);
@@ -79,12 +90,21 @@ function compiled(
   return expression;
 }
 
+function containsSource(pattern: string, work: JsonWork): string | undefined {
+  const plain = work.semantics < 3 ? undefined : plainRust(pattern);
+  // What is refused to clients has run as RE2 reads it.
+  if (plain === undefined) return work.isReplay ? fromRust(pattern) : undefined;
+  return fromRust(plain);
+}
+
 function compile(
   kind: RegexKind,
   pattern: string,
   work: JsonWork,
 ): LinearRegex | null {
-  const source = kind === "contains" ? fromRust(pattern) : fromIRegexp(pattern);
+  const source = kind === "contains"
+    ? containsSource(pattern, work)
+    : fromIRegexp(pattern);
   work.step(parsingSteps(source ?? pattern));
   if (source === undefined) return null;
   const expression = LinearRegex.compile(

@@ -9,8 +9,9 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { JsonDocument } from "../edit.ts";
 import { CHARACTERS_A_STEP, TEXT_BYTES_MAX } from "../limits.ts";
 import { parseStored } from "../parse.ts";
-import { JsonTooLarge } from "../problems.ts";
-import { JsonWriter } from "../serialize.ts";
+import { exceeded } from "../problems.ts";
+import { COMPACT, JsonWriter } from "../serialize.ts";
+import { type NewValue, Span } from "../span.ts";
 import { BACKSLASH, QUOTE } from "../syntax.ts";
 import type { JsonValue } from "../value.ts";
 import type { JsonWork } from "../work.ts";
@@ -59,12 +60,21 @@ export class TextDocument implements JsonDocument, Text {
   }
 
   get root(): JsonValue {
-    return this.#root ??= viewAt(this, 0) ?? this.parse(0, this.length);
+    return this.#root ??= this.valueIn(0, this.length);
   }
 
-  set root(value: JsonValue) {
-    this.splice(0, this.length, this.write(value));
+  setRoot(value: NewValue): void {
+    this.put(0, this.length, value);
     this.#root = undefined;
+  }
+
+  /** The whole text as it is now. */
+  span(): Span {
+    return new Span(this, 0, this.length);
+  }
+
+  valueIn(start: number, end: number): JsonValue {
+    return viewAt(this, start) ?? this.parse(start, end);
   }
 
   /** The core's text, with the edits so far. */
@@ -110,6 +120,10 @@ export class TextDocument implements JsonDocument, Text {
       if (byte === BACKSLASH) at++;
     }
     return at;
+  }
+
+  stringBytes({ start, end }: Span): number {
+    return this.#core.x.jsonStringLength(this.text, start, end) >>> 0;
   }
 
   seek(separator: number, count: number, key?: string): number {
@@ -181,22 +195,38 @@ export class TextDocument implements JsonDocument, Text {
     return parseStored(this.read(start, end));
   }
 
-  write(value: JsonValue): Uint8Array {
-    return writer.write(value);
+  enclose(name: string | undefined, value: NewValue): Uint8Array {
+    writer.begin(COMPACT);
+    writer.syntax(name === undefined ? "[" : "{");
+    if (name !== undefined) {
+      writer.value(name);
+      writer.syntax(":");
+    }
+    writer.value(value);
+    writer.syntax(name === undefined ? "]" : "}");
+    return writer.end();
   }
 
-  splice(start: number, end: number, bytes: Uint8Array = NOTHING): void {
+  put(start: number, end: number, value: NewValue): void {
+    const bytes = value instanceof Span ? value : writer.write(value);
+    this.splice(start, end, bytes);
+  }
+
+  splice(start: number, end: number, bytes: Uint8Array | Span = NOTHING): void {
     const { x } = this.#core;
-    const growth = bytes.length - (end - start);
+    const { length } = bytes;
+    const growth = length - (end - start);
     if (growth > 0 && !this.work.isReplay) {
-      if (this.length + growth > TEXT_BYTES_MAX) throw new JsonTooLarge();
+      if (this.length + growth > TEXT_BYTES_MAX) throw exceeded("document");
     }
     const old = this.text;
-    const ptr = this.#core.putBytes(bytes);
-    if (ptr === 0) throw new OutOfMemory();
+    const isSpan = bytes instanceof Span;
+    const source = isSpan ? bytes.source.text : 0;
+    const from = isSpan ? bytes.start : this.#core.putBytes(bytes);
+    if (!isSpan && from === 0) throw new OutOfMemory();
     if (!this.#isOwned) x.jsonTextRetain(old);
     this.#isOwned = true;
-    const text = x.jsonTextSplice(old, start, end, ptr, bytes.length);
+    const text = x.jsonTextSpliceFrom(old, start, end, source, from, length);
     if (text === 0) throw new OutOfMemory();
     this.version++;
     this.#text = text;

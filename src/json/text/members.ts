@@ -6,15 +6,16 @@
  * ones that `JsonEdit` holds.
  */
 
+import { ALL, type NewValue, type ReadableText, Span } from "../span.ts";
 import { COMMA, OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
-import { type JsonArray, JsonObject, type JsonValue } from "../value.ts";
+import type { JsonArray, JsonObject, JsonValue } from "../value.ts";
 import { arrayView, type Members, ObjectView } from "../view.ts";
 import type { JsonWork } from "../work.ts";
 import { NAME_BYTES, NameIndex } from "./name_index.ts";
 
 const NOWHERE = -1;
-/** A count of members that no container reaches. */
-const ALL = 2 ** 30 - 1;
+/** A longer value is not copied out of the core to be added. */
+const COPIED_BYTES_MAX = 16 * 1024;
 /** The distance in ASCII from an opening bracket or brace to its closing one. */
 const TO_CLOSING = 2;
 /** The heap that a view takes. */
@@ -29,28 +30,21 @@ type Key = string | number;
 export type Container = JsonArray | JsonObject;
 
 /** What views need of a text (document.ts). */
-export interface Text {
+export interface Text extends ReadableText {
   readonly version: number;
   readonly work: JsonWork;
   /** The views of objects in which a search was slow, by their offsets. An edit forgets them. */
   wideObjects: Map<number, Container> | undefined;
-  /** The container's commas that the last `seek` has reached. */
-  readonly commasSeen: number;
-  byteAt(offset: number): number;
-  /** The offset behind the string that starts at one. */
-  stringEnd(start: number): number;
-  /** The separator that is `count` members behind one, or that of a key, or else the closing bracket. */
-  seek(separator: number, count: number, key?: string): number;
   /** False if no object within a range has a key. */
   mentions(start: number, end: number, key: string): boolean;
-  /** The bytes of a range, which must be used at once. */
-  read(start: number, end: number): Uint8Array;
   /** The scalar in a range. */
   parse(start: number, end: number): JsonValue;
-  /** The text of a value for `splice`; valid until the next call, or the next search for a key. */
-  write(value: JsonValue): Uint8Array;
-  /** Replaces a range with bytes. @throws OutOfMemory, JsonTooLarge */
-  splice(start: number, end: number, bytes?: Uint8Array): void;
+  /** The text of an array with a value, or of an object if it has a name; valid until the next call or search. */
+  enclose(name: string | undefined, value: NewValue): Uint8Array;
+  /** Replaces a range with bytes. @throws OutOfMemory, JsonLimitError */
+  splice(start: number, end: number, bytes?: Uint8Array | Span): void;
+  /** `splice` with the text of a value. */
+  put(start: number, end: number, value: NewValue): void;
 }
 
 /** The view of the value at an offset, if that is an array or object. */
@@ -133,34 +127,46 @@ class TextMembers implements Members {
     return this.#text.read(this.#open, end);
   }
 
-  set(key: Key, value: JsonValue): void {
-    const text = this.#text;
+  set(key: Key, value: NewValue): void {
     if (this.#find(key) === NOWHERE) {
-      this.#add(NOWHERE, new JsonObject([key as string], [value]), 1);
+      this.#add(NOWHERE, key as string, value, 1);
       return this.#names?.add(key as string);
     }
-    const start = this.#valueStart();
-    text.splice(start, this.#valueEnd(), text.write(value));
+    this.#text.put(this.#valueStart(), this.#valueEnd(), value);
     this.#value = undefined;
   }
 
-  insert(index: number, values: readonly JsonValue[]): void {
-    if (values.length === 0) return;
-    this.#add(this.#find(index), values as JsonArray, values.length);
+  insert(index: number, elements: Span): void {
+    this.#add(this.#find(index), undefined, elements.inner(), elements.count());
   }
 
-  /** Inserts the members of a container behind a separator, or at the end. */
-  #add(separator: number, members: Container, count: number): void {
+  extend(key: Key, suffix: Span): void {
+    this.#find(key);
+    const end = this.#valueEnd();
+    const { source, start } = suffix;
+    this.#text.splice(end - 1, end, new Span(source, start + 1, suffix.end));
+    this.#value = undefined;
+  }
+
+  /** Inserts a member, or so many elements, behind a separator or at the end. */
+  #add(
+    separator: number,
+    name: string | undefined,
+    value: NewValue,
+    count: number,
+  ): void {
     const text = this.#text;
-    // The new text's brackets become the separators around its members.
     const at = separator === NOWHERE ? this.#findClose() : separator;
-    const bytes = text.write(members);
-    if (this.#isEmpty) text.splice(this.#open, at + 1, bytes);
-    else {
-      if (at !== this.#open) bytes[0] = COMMA;
-      if (separator !== NOWHERE) bytes[bytes.length - 1] = COMMA;
-      text.splice(at, at + 1, bytes);
-    }
+    const start = this.#isEmpty ? this.#open : at;
+    // A long value takes the place of a zero afterwards.
+    const isLong = value instanceof Span && value.length > COPIED_BYTES_MAX;
+    // The new text's brackets become the separators around its members.
+    const bytes = text.enclose(name, isLong ? 0 : value);
+    const last = bytes.length - 1;
+    if (start !== this.#open) bytes[0] = COMMA;
+    if (separator !== NOWHERE) bytes[last] = COMMA;
+    text.splice(start, at + 1, bytes);
+    if (isLong) text.splice(start + last - 1, start + last, value);
     if (this.#length !== NOWHERE) this.#length += count;
     this.#moveTo(this.#index, this.#separator);
   }

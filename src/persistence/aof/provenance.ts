@@ -6,7 +6,11 @@
 
 import { fromBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { SEMANTICS, SIGNATURE_AUX } from "../../base/semantics.ts";
+import {
+  SEMANTICS,
+  SIGNATURE_AUX,
+  UNSIGNED_SEMANTICS,
+} from "../../base/semantics.ts";
 import { quoteArgument } from "../../config/mod.ts";
 import {
   parseSignature,
@@ -37,6 +41,8 @@ export class Provenance implements UnsignedLog {
   isFirstRelease = false;
   /** A signature has been read, so each write since ends with a checksum. */
   isSigned = false;
+  /** The semantics of the commands being replayed. */
+  semantics: number = UNSIGNED_SEMANTICS;
   readonly #log: AofLog;
   #isInDoubt = true;
   readonly #reported = new Set<string>();
@@ -55,6 +61,7 @@ export class Provenance implements UnsignedLog {
   /** The log is replayed from its beginning once more. */
   restart(): void {
     this.isFirstRelease = false;
+    this.semantics = UNSIGNED_SEMANTICS;
     this.#isInDoubt = true;
   }
 
@@ -87,6 +94,7 @@ export class Provenance implements UnsignedLog {
     this.#isInDoubt = false;
     this.isSigned = true;
     const { version, semantics } = signature;
+    this.semantics = semantics;
     if (semantics <= SEMANTICS || this.#hasMetNewer) return;
     this.#hasMetNewer = true;
     this.#log.warning(

@@ -11,14 +11,22 @@ import {
   keysTo,
   type NewDocument,
   PATH_LENGTH_MAX,
-  valueBytes,
+  pathNotText,
+  type Span,
 } from "../../../json/mod.ts";
+import {
+  type ByteString,
+  decodeText,
+  fromText,
+  toText,
+} from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 
 /** The path of a command that was given none. */
 export const DEFAULT_PATH = ".";
+const BYTE_ORDER_MARK = "\xef\xbb\xbf";
 const WORD_BYTES_MAX = 64;
 /** Longer ones have more characters than a path may have, whatever these are. */
 const PATH_BYTES_MAX = 4 * PATH_LENGTH_MAX;
@@ -57,12 +65,29 @@ function checked(call: Call, entry: number): number {
 }
 
 /** The text of the path at an argument, or that of the default one. @throws JsonPathError */
-export function pathText(call: Call, index: number): string {
+export function pathText(call: Call, index: number): ByteString {
   if (index >= call.argc) return DEFAULT_PATH;
   if (call.argLength(index) > PATH_BYTES_MAX) {
     throw new JsonPathError("ERR path too long");
   }
-  return call.argText(index);
+  const path = call.argText(index);
+  if (call.isReplay && dropsMark(call, path)) {
+    return asReplayed(path.slice(BYTE_ORDER_MARK.length));
+  }
+  if (decodeText(path) !== undefined) return path;
+  if (call.isReplay) return asReplayed(path);
+  throw pathNotText();
+}
+
+/** Whether a path begins with a U+FEFF that the writer of its log did not see. */
+export function dropsMark(call: Call, path: ByteString): boolean {
+  return call.services.json.work.semantics < 3 &&
+    path.startsWith(BYTE_ORDER_MARK);
+}
+
+/** Releases up to 0.6.0 ran a path with U+FFFD for its invalid bytes. */
+function asReplayed(path: ByteString): ByteString {
+  return fromText(toText(path));
 }
 
 export function pathAt(call: Call, index: number): JsonPath {
@@ -83,18 +108,12 @@ export function shortText(call: Call, index: number): string {
   return call.argLength(index) > WORD_BYTES_MAX ? "" : call.argText(index);
 }
 
-/** The JSON value at an argument; a log has whole documents, which may be deeper than a client's text. */
-export function valueAt(
-  call: Call,
-  index: number,
-  otherBytes = 0,
-): JsonValue {
-  const { json } = call.services;
-  const bytes = call.core.view(call.argPtr(index), call.argLength(index));
-  return json.parse(bytes, call.isReplay, otherBytes);
+/** The JSON value at an argument. */
+export function valueAt(call: Call, index: number): Span {
+  return call.services.json.spanOf(documentAt(call, index));
 }
 
-/** `valueAt` of a whole document. */
+/** The document at an argument; a log has whole ones, which may be deeper than a client's text. */
 export function documentAt(call: Call, index: number): NewDocument {
   const { isReplay, services: { json } } = call;
   return json.parseDocument(
@@ -104,16 +123,10 @@ export function documentAt(call: Call, index: number): NewDocument {
   );
 }
 
-/** The JSON values from an argument on. */
-export function valuesFrom(call: Call, index: number): JsonValue[] {
-  const values: JsonValue[] = [];
-  let bytes = 0;
-  for (let i = index; i < call.argc; i++) {
-    const value = valueAt(call, i, bytes);
-    values.push(value);
-    if (i + 1 < call.argc) bytes += valueBytes(value);
-  }
-  return values;
+/** The array of the JSON values from an argument on. */
+export function valuesFrom(call: Call, index: number): Span {
+  const { json } = call.services;
+  return json.spanOf(json.parseArray(call, index));
 }
 
 /** Heap that a place to be changed takes, with its result. */
@@ -123,8 +136,8 @@ const CHANGE_BYTES = 96;
 export interface ChangeOptions {
   /** Of the places; else that in which they were found. */
   readonly order?: (left: JsonLocation, right: JsonLocation) => number;
-  /** Values that each of the places is given. */
-  readonly values?: readonly JsonValue[];
+  /** What each of the places is given. */
+  readonly values?: Span;
 }
 
 /**
@@ -139,7 +152,7 @@ export function changeEach<V extends JsonValue, R>(
   path: JsonPath,
   accepts: (value: JsonValue) => value is V,
   change: (value: V, location: JsonLocation) => R,
-  { order, values = [] }: ChangeOptions = {},
+  { order, values }: ChangeOptions = {},
 ): (R | null)[] {
   const nodes = path.find(edit.document.root, edit.work);
   const results: (R | null)[] = new Array(nodes.length).fill(null);
@@ -149,7 +162,7 @@ export function changeEach<V extends JsonValue, R>(
     edit.work.hold(CHANGE_BYTES);
     places.push({ index, location: keysTo(nodes[index], edit.work) });
   }
-  edit.reserve(places.length, values);
+  if (values !== undefined) edit.reserve(places.length, values);
   if (order !== undefined) {
     places.sort((left, right) => order(left.location, right.location));
   }

@@ -7,7 +7,7 @@ import {
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 
-/** AiKv needs these escaped in a path, and RedisJSON has no escapes for them. */
+/** No way to write these in a path suits both RedisJSON and AiKv up to 0.6.0. */
 const CONTROL_CHARACTER = /\p{Cc}/u;
 
 /** Heap that an effect takes besides its path and its value. */

@@ -5,10 +5,11 @@ import {
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
+  WORK_BYTES_MIN,
 } from "../../../json/mod.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { ambiguityOf } from "../../../framework/ambiguity.ts";
+import { ambiguityOf, semanticsOf } from "../../../framework/ambiguity.ts";
 import type { Call } from "../../../framework/call.ts";
 import { FLAG_BITS } from "../../../framework/entries.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -48,7 +49,10 @@ export function replying(handler: Handler): Handler {
   return (call) => {
     const { x, services: { json } } = call;
     json.begin(call.isReplay);
-    if (call.isReplay) json.work.ambiguity = ambiguityOf(call, 1);
+    if (call.isReplay) {
+      json.work.semantics = semanticsOf(call);
+      json.work.ambiguity = ambiguityOf(call, 1);
+    } else restrictWork(call);
     const output = x.outputSelected();
     const mark = output !== 0 ? x.outputLength(output) : 0;
     try {
@@ -64,6 +68,13 @@ export function replying(handler: Handler): Handler {
       json.end();
     }
   };
+}
+
+/** Matches and the text of a reply may take what is left below `maxmemory`. */
+function restrictWork({ services: { config, json }, x }: Call): void {
+  const { maxmemory } = config.values;
+  if (maxmemory === 0) return;
+  json.work.restrict(Math.max(WORK_BYTES_MIN, maxmemory - x.memoryUsed()));
 }
 
 function messageOf(error: unknown): string {

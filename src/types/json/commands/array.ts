@@ -221,12 +221,19 @@ function popFormat(call: Call, text: string): ReplyFormat {
 }
 
 /** Removes an element and returns it; null if there is none. */
-function pop(edit: JsonEdit, array: JsonArray, index: number): Popped | null {
+function pop(
+  call: Call,
+  edit: JsonEdit,
+  array: JsonArray,
+  index: number,
+): Popped | null {
   if (array.length === 0) return null;
   const place = index < 0
     ? Math.max(0, array.length + index)
     : Math.min(index, array.length - 1);
-  return { value: edit.take(array, place) };
+  const value = call.services.json.copyOf(array[place]);
+  edit.remove(array, place, 1);
+  return { value };
 }
 
 interface Popped {
@@ -247,7 +254,7 @@ function arrpopHandler(call: Call): void {
     entry,
     (edit) =>
       changeEach(edit, path, isArray, (array) => {
-        last = pop(edit, array, index);
+        last = pop(call, edit, array, index);
         return last;
       }, { order: fromWithin }),
   );

@@ -6,6 +6,7 @@ import {
   type JsonValue,
   valueBytes,
 } from "../../../json/mod.ts";
+import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -80,7 +81,7 @@ function respHandler(call: Call): void {
 }
 
 function debugHandler(call: Call): void {
-  const subcommand = shortText(call, 1).toLowerCase();
+  const subcommand = lowerCase(shortText(call, 1));
   if (subcommand === "help") return call.reply.texts(HELP);
   if (subcommand !== "memory") {
     throw new JsonError("ERR unknown subcommand - try `JSON.DEBUG HELP`");

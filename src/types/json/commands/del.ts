@@ -3,11 +3,11 @@
 import {
   isContainer,
   isNumber,
+  type JsonEdit,
   type JsonNode,
   JsonObject,
   type JsonValue,
   toDouble,
-  withRoot,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
@@ -21,9 +21,9 @@ import {
 import {
   changeEach,
   documentEntry,
+  dropsMark,
   needDocumentEntry,
   pathAt,
-  pathText,
 } from "./_documents.ts";
 import { replying } from "./_errors.ts";
 
@@ -70,9 +70,12 @@ function delHandler(call: Call): void {
   const entry = documentEntry(call, 1);
   if (entry === 0) return call.reply.integer(0);
   let deleted = 1;
-  let deletesKey = withRoot(pathText(call, 2)) === "$";
-  if (!deletesKey) {
-    const path = pathAt(call, 2);
+  const path = pathAt(call, 2);
+  let deletesKey = path.isRoot;
+  if (deletesKey && call.argc > 2 && dropsMark(call, call.argText(2))) {
+    deletesKey = false;
+    deleted = json.edit(db, entry, removeFirstMember);
+  } else if (!deletesKey) {
     deleted = json.edit(db, entry, (edit) => {
       const { root } = edit.document;
       const nodes = path.find(root, edit.work);
@@ -85,6 +88,15 @@ function delHandler(call: Call): void {
   if (deletesKey) call.keyspace.need(call.x.deleteEntry(db, entry));
   if (deleted > 0) call.notify("module", "json.del", 1);
   call.reply.integer(deleted);
+}
+
+/** What semantics 2 made of the root path behind a U+FEFF. */
+function removeFirstMember(edit: JsonEdit): number {
+  const { root: value } = edit.document;
+  if (childCount(value) === 0) return 0;
+  const key = value instanceof JsonObject ? value.keyAt(0) : 0;
+  const parent = { value, parent: undefined, key: "" };
+  return edit.removeNodes([{ value: null, parent, key }]);
 }
 
 function childCount(value: JsonValue): number {

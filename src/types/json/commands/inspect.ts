@@ -2,6 +2,8 @@
 
 import {
   elementsOf,
+  forReadingWhole,
+  isContainer,
   isLegacyPath,
   isSame,
   JsonObject,
@@ -165,7 +167,8 @@ function arrindexHandler(call: Call): void {
     throw new JsonError(errors.wrongArity(call.entry.fullName));
   }
   const document = readDocument(call, 1);
-  const value = valueAt(call, 3);
+  const given = valueAt(call, 3).toValue();
+  const value = isContainer(given) ? forReadingWhole(given) : given;
   const text = pathText(call, 2);
   if (document === undefined) throw new JsonError(NO_PATH);
   const values = valuesAt(call, document, 2);

@@ -13,6 +13,7 @@ import {
   type JsonPath,
   type JsonValue,
   type NumberOperation,
+  QUOTE,
   toJsonInteger,
 } from "../../../json/mod.ts";
 import { INT64_MAX } from "../../../base/int64.ts";
@@ -79,7 +80,8 @@ export const jsonNumpowby: CommandSpec = {
 
 /** The number at argument 3. */
 function operandOf(call: Call): JsonNumber {
-  const value = valueAt(call, 3);
+  const given = valueAt(call, 3);
+  const value = given.firstByte === QUOTE ? null : given.toValue();
   if (!isNumber(value)) throw new JsonError("bad input number");
   return value;
 }

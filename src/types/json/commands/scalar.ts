@@ -3,9 +3,10 @@
 import {
   CHARACTERS_A_STEP,
   compilePath,
-  concatenate,
   isLegacyPath,
   type JsonValue,
+  QUOTE,
+  type Span,
   typeOf,
   utf8Length,
 } from "../../../json/mod.ts";
@@ -107,22 +108,12 @@ function typeHandler(call: Call): void {
   const document = readDocument(call, 1);
   if (isResp3(call)) reply.array(1);
   if (document === undefined) return reply.null();
-  const path = typePath(call);
-  const found = path?.values(document.root, call.services.json.work) ?? [];
-  if (path !== undefined && !path.isLegacy) {
+  const path = pathAt(call, 2);
+  const found = path.values(document.root, call.services.json.work);
+  if (!path.isLegacy) {
     reply.texts(found.map(typeOf));
   } else if (found.length === 0) reply.null();
   else reply.text(typeOf(found[0]));
-}
-
-/** Undefined for a legacy path that cannot be understood: it leads nowhere. */
-function typePath(call: Call) {
-  try {
-    return pathAt(call, 2);
-  } catch (error) {
-    if (isLegacyPath(pathText(call, 2))) return undefined;
-    throw error;
-  }
 }
 
 function toggleHandler(call: Call): void {
@@ -152,9 +143,9 @@ function lengthOf(call: Call, text: string): number {
 }
 
 /** The string at the last argument. */
-function suffixOf(call: Call, index: number): string {
+function suffixOf(call: Call, index: number): Span {
   const value = valueAt(call, index);
-  if (isString(value)) return value;
+  if (value.firstByte === QUOTE) return value;
   throw wrongValueType("string");
 }
 
@@ -164,16 +155,16 @@ function strappendHandler(call: Call): void {
   const text = hasPath ? pathText(call, 2) : DEFAULT_PATH;
   const entry = needDocumentEntry(call, 1);
   const path = compilePath(text, json.work);
-  let suffix: string | undefined = undefined;
+  let suffix: Span | undefined = undefined;
   const results = json.edit(
     db,
     entry,
     (edit) =>
       changeEach(edit, path, isString, (value, location) => {
         suffix ??= suffixOf(call, hasPath ? 3 : 2);
-        const longer = concatenate(value, suffix);
-        edit.replaceAt(location, longer);
-        return lengthOf(call, longer);
+        const length = edit.extend(location, value, suffix);
+        edit.work.step(length / CHARACTERS_A_STEP);
+        return length;
       }),
   );
   const last = results.findLast((result) => result !== null);

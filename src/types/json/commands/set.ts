@@ -2,7 +2,6 @@
 
 import {
   asPrinted,
-  bsonToJson,
   compilePath,
   FLOAT_FORMATS,
   type JsonEdit,
@@ -13,10 +12,13 @@ import {
   type JsonWork,
   keysTo,
   type NewDocument,
-  roundArrays,
-  valueBytes,
+  type Rounding,
+  type Span,
   withRoot,
+  writeBson,
+  writeRounded,
 } from "../../../json/mod.ts";
+import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -123,7 +125,7 @@ function optionsFrom(
   let floatFormat: string | undefined = undefined;
   let isBson = false;
   for (let i = index; i < call.argc; i++) {
-    const word = shortText(call, i).toLowerCase();
+    const word = lowerCase(shortText(call, i));
     if (isSet && condition === undefined && isCondition(word)) {
       condition = word;
     } else if (word === "format") {
@@ -139,7 +141,7 @@ function optionsFrom(
       if (++i === call.argc) {
         throw new JsonError(errors.wrongArity(call.entry.fullName));
       }
-      floatFormat = shortText(call, i).toLowerCase();
+      floatFormat = lowerCase(shortText(call, i));
       if (!FLOAT_FORMATS.has(floatFormat)) {
         throw new JsonError("ERR invalid FPHA type");
       }
@@ -188,11 +190,11 @@ function findAdditions(path: JsonPath, root: JsonValue): Update[] {
 function applyUpdates(
   edit: JsonEdit,
   updates: readonly Update[],
-  value: JsonValue,
-  replace: (location: JsonLocation, value: JsonValue) => boolean,
+  value: Span,
+  replace: (location: JsonLocation, value: Span) => boolean,
 ): boolean {
   let isChanged = false;
-  edit.reserve(updates.length, [value]);
+  edit.reserve(updates.length, value);
   for (const { location, newKey } of updates) {
     if (newKey === undefined) {
       isChanged = replace(location, value) || isChanged;
@@ -223,36 +225,44 @@ function replyStored(call: Call, isStored: boolean, isNew = false): void {
  * The value of JSON.SET or JSON.MERGE, with `FORMAT` and `FPHA` applied. A client's command is
  * propagated with the result and without these options, so that every replica stores the same.
  */
-function givenValue(call: Call, options: SetOptions): JsonValue {
-  const { isReplay, services: { effects, json } } = call;
+function givenDocument(call: Call, options: SetOptions): NewDocument {
   const { condition, floatFormat, isBson } = options;
-  const value = isBson
-    ? json.parse(bsonToJson(call.core.view(call.argPtr(3), call.argLength(3))))
-    : valueAt(call, 3);
-  if (floatFormat !== undefined) roundValue(call, value, floatFormat);
-  if (isPlain(options) || isReplay || !effects.isRecording) return value;
+  if (floatFormat === undefined && !isBson) return documentAt(call, 3);
+  const { core, isReplay, services: { effects, json } } = call;
+  let document = isBson
+    ? json.transcode(
+      (writer) =>
+        writeBson(writer, core.view(call.argPtr(3), call.argLength(3))),
+      false,
+    )
+    : documentAt(call, 3);
+  if (floatFormat !== undefined) {
+    const value = json.spanOf(document).toValue();
+    const round = roundingOf(call, floatFormat);
+    document = json.transcode((out) => writeRounded(out, value, round), true);
+  }
+  if (isReplay || !effects.isRecording) return document;
   call.rewrite([
     call.entry.fullName.toUpperCase(),
     ...call.effectArgs(1, 2),
-    json.copyOfText(value),
+    json.copyOfText(json.spanOf(document)),
     ...condition === undefined ? [] : [condition.toUpperCase()],
   ]);
   call.translate();
-  return value;
+  return document;
 }
 
-/** Whether the value is stored as its argument has it. */
-function isPlain({ floatFormat, isBson }: SetOptions): boolean {
-  return floatFormat === undefined && !isBson;
-}
-
-function roundValue(call: Call, value: JsonValue, floatFormat: string): void {
+/** It throws `JsonError` for a number that is out of range. */
+function roundingOf(call: Call, floatFormat: string): Rounding {
   const exact = FLOAT_FORMATS.get(floatFormat)!;
   // The commands of a Redis master must match its snapshots, which have the exact values.
-  if (!roundArrays(value, call.isReplay ? exact : asPrinted(exact))) {
+  const round = call.isReplay ? exact : asPrinted(exact);
+  return (value) => {
+    const rounded = round(value);
+    if (Number.isFinite(rounded)) return rounded;
     const name = floatFormat.toUpperCase().replace("FP", "F");
     throw new JsonError(`ERR value out of range for ${name}`);
-  }
+  };
 }
 
 function setHandler(call: Call): void {
@@ -262,10 +272,8 @@ function setHandler(call: Call): void {
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
+  const document = givenDocument(call, options);
   if (isRoot) {
-    const document = isPlain(options)
-      ? documentAt(call, 3)
-      : json.documentOf(givenValue(call, options));
     if (condition === (entry === 0 ? "xx" : "nx")) {
       return replyStored(call, false);
     }
@@ -273,7 +281,6 @@ function setHandler(call: Call): void {
     else json.replace(db, entry, document);
     return replyStored(call, true, entry === 0);
   }
-  const value = givenValue(call, options);
   if (entry === 0) {
     if (condition === "xx") return replyStored(call, false);
     throw new JsonError(NEW_AT_ROOT);
@@ -289,7 +296,7 @@ function setHandler(call: Call): void {
     return applyUpdates(
       edit,
       updates,
-      value,
+      json.spanOf(document),
       (location, each) => edit.replaceAt(location, each),
     );
   });
@@ -301,12 +308,12 @@ type Action =
   | { readonly index: number; readonly document: NewDocument }
   | {
     readonly index: number;
-    readonly value: JsonValue;
+    readonly value: Span;
     readonly updates: readonly Update[];
   };
 
 /** Action for the key at an argument, found out before anything is done. */
-function actionAt(call: Call, index: number, otherBytes: number): Action {
+function actionAt(call: Call, index: number): Action {
   const { services: { json } } = call;
   const entry = documentEntry(call, index);
   const text = pathText(call, index + 1);
@@ -321,7 +328,7 @@ function actionAt(call: Call, index: number, otherBytes: number): Action {
     undefined,
     json.work,
   );
-  return { index, value: valueAt(call, index + 2, otherBytes), updates };
+  return { index, value: valueAt(call, index + 2), updates };
 }
 
 /** Outcome of an action. */
@@ -331,12 +338,8 @@ function act(call: Call, action: Action): Outcome {
   const { services: { json }, db } = call;
   const entry = documentEntry(call, action.index);
   if (entry === 0) {
-    const isWhole = "document" in action;
-    storeNew(
-      call,
-      action.index,
-      isWhole ? action.document : json.documentOf(action.value),
-    );
+    const whole = "document" in action ? action.document : action.value.source;
+    storeNew(call, action.index, whole);
     return "new";
   }
   if ("document" in action) {
@@ -344,7 +347,7 @@ function act(call: Call, action: Action): Outcome {
     return "changed";
   }
   const isStored = json.edit(db, entry, (edit) => {
-    const replace = (location: JsonLocation, each: JsonValue) =>
+    const replace = (location: JsonLocation, each: Span) =>
       edit.replaceAt(location, each);
     return applyUpdates(edit, action.updates, action.value, replace);
   });
@@ -376,14 +379,7 @@ function msetHandler(call: Call): void {
     throw new JsonError(errors.wrongArity(call.entry.fullName));
   }
   const actions: Action[] = [];
-  let bytes = 0;
-  for (let i = 1; i < call.argc; i += 3) {
-    const action = actionAt(call, i, bytes);
-    actions.push(action);
-    if (i + 3 < call.argc && "value" in action) {
-      bytes += valueBytes(action.value);
-    }
-  }
+  for (let i = 1; i < call.argc; i += 3) actions.push(actionAt(call, i));
   const outcomes = actAll(call, actions);
   actions.forEach(({ index }, place) => {
     if (outcomes[place] === "new") call.notify("new", "new", index);
@@ -400,12 +396,13 @@ function mergeHandler(call: Call): void {
   const text = pathText(call, 2);
   const isRoot = withRoot(text) === "$";
   const entry = documentEntry(call, 1);
-  const value = givenValue(call, options);
+  const document = givenDocument(call, options);
   if (entry === 0) {
     if (!isRoot) throw new JsonError(NEW_AT_ROOT);
-    storeNew(call, 1, json.documentOf(value));
+    storeNew(call, 1, document);
     return replyStored(call, true, true);
   }
+  const value = json.spanOf(document);
   const isMerged = json.edit(db, entry, (edit) => {
     if (isRoot) return edit.merge([], value);
     const { root } = edit.document;

@@ -2,10 +2,9 @@
 
 import { strict as assert } from "node:assert";
 import { TextSplitter } from "../../../../src/json/paged/splitter.ts";
-import { parseJson } from "../../../../src/json/parse.ts";
 import { JsonSyntaxError } from "../../../../src/json/problems.ts";
-import { JsonWriter } from "../../../../src/json/serialize.ts";
 import { scaled, SeededRandom, testSeed } from "../../../_support/mod.ts";
+import { canonicalOf } from "./documents/_space.ts";
 
 const SCALARS = ["0", "-12", "1.50", "1e2", "true", "null", '""', '"é,:"']
   .concat(['"\\"]}"', '"\\\\"', '"\\u0041[{"']);
@@ -32,8 +31,13 @@ function damaged(random, text) {
 }
 
 function canonical(text) {
-  const root = parseJson(encoder.encode(text));
-  return decoder.decode(new JsonWriter(Infinity).write(root));
+  return decoder.decode(canonicalOf(encoder.encode(text)));
+}
+
+/** As much of a span as the splitter and the sinks here use. */
+function parse(text, depthMax) {
+  const bytes = canonicalOf(text, depthMax);
+  return { firstByte: bytes[0], read: () => bytes };
 }
 
 /** Splits a text that comes in random pieces, and joins the members again. */
@@ -41,7 +45,7 @@ function rejoined(random, text) {
   const sinkOf = (members) => (key, value) => {
     const name = key ? `${decoder.decode(key)}:` : "";
     if (typeof value !== "string") {
-      const fragment = decoder.decode(value);
+      const fragment = decoder.decode(value.read());
       return void members.push(() => name + fragment);
     }
     const inner = [];
@@ -51,7 +55,7 @@ function rejoined(random, text) {
   };
   const top = [];
   const fragmentBytes = random.pick([1, 4, 20, 100]);
-  const splitter = new TextSplitter(sinkOf(top), fragmentBytes);
+  const splitter = new TextSplitter(sinkOf(top), fragmentBytes, parse);
   const bytes = encoder.encode(text);
   for (let at = 0; at < bytes.length;) {
     splitter.push(bytes.subarray(at, at += random.pick([1, 2, 7, 1000])));

@@ -1,12 +1,15 @@
 /** Documents in a core of their own. */
 
 import { fromBytes } from "../../../../../src/base/byte_string.ts";
+import { parseBytes } from "../../../../../src/json/input.ts";
+import { parseStored } from "../../../../../src/json/parse.ts";
 import { Core } from "../../../../../src/core/mod.ts";
 import {
   JsonDocuments,
   type JsonEdit,
   type JsonValue,
   type NewDocument,
+  type Span,
 } from "../../../../../src/json/mod.ts";
 
 const encoder = new TextEncoder();
@@ -40,8 +43,8 @@ export class JsonSpace {
     return new JsonSpace(core, bytesMax);
   }
 
-  value(text: string): JsonValue {
-    return this.json.parse(utf8(text));
+  value(text: string): Span {
+    return this.json.spanOf(this.document(text));
   }
 
   entry(key: string, db = 0): number {
@@ -72,7 +75,11 @@ export class JsonSpace {
 
   edit<T>(key: string, change: (edit: JsonEdit) => T): T {
     this.json.begin(false);
-    return this.json.edit(0, this.entry(key), change);
+    try {
+      return this.json.edit(0, this.entry(key), change);
+    } finally {
+      this.json.end();
+    }
   }
 
   delete(key: string, db = 0): void {
@@ -106,4 +113,28 @@ export class JsonSpace {
     }
     return found.sort();
   }
+}
+
+const { core: parser } = await JsonSpace.create();
+
+/** The core's canonical form of a text. */
+export function canonicalOf(
+  bytes: Uint8Array,
+  depthMax = 127,
+  core = parser,
+): Uint8Array {
+  const { x } = core;
+  const text = parseBytes(core, bytes, { depthMax, isPrefix: false });
+  const length = x.jsonTextLength(text);
+  const ptr = x.alloc(length);
+  x.jsonTextRead(text, 0, length, ptr);
+  const canonical = core.bytes(ptr, length);
+  x.free(ptr);
+  x.jsonTextRelease(text);
+  return canonical;
+}
+
+/** The tree of a text. */
+export function parseJson(bytes: Uint8Array): JsonValue {
+  return parseStored(canonicalOf(bytes));
 }

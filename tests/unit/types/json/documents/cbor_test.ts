@@ -1,6 +1,6 @@
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
-import { parseCbor } from "../../../../../src/json/cbor.ts";
+import { writeCbor } from "../../../../../src/json/cbor.ts";
 import {
   FLOAT_FORMATS,
   fromFloat16,
@@ -9,12 +9,14 @@ import {
   JsonSyntaxError,
   JsonTooLarge,
 } from "../../../../../src/json/problems.ts";
-import { JsonWriter } from "../../../../../src/json/serialize.ts";
+import { COMPACT, JsonWriter } from "../../../../../src/json/serialize.ts";
 
 function textOf(hex: string, bytesMax = Infinity): string {
   const bytes = Buffer.from(hex.replaceAll(" ", ""), "hex");
-  const value = parseCbor(bytes, { depthMax: 1000, bytesMax });
-  return new TextDecoder().decode(new JsonWriter().write(value));
+  const writer = new JsonWriter(bytesMax);
+  writer.begin(COMPACT);
+  writeCbor(writer, bytes);
+  return new TextDecoder().decode(writer.end());
 }
 
 Deno.test("CBOR items become the values that RedisJSON holds", () => {
@@ -62,9 +64,9 @@ Deno.test("CBOR that is malformed, or no JSON, is refused", () => {
   ) assert.throws(() => textOf(hex), JsonSyntaxError, hex.slice(0, 40));
 });
 
-Deno.test("a typed array that would not fit is refused before it is made", () => {
+Deno.test("a typed array that would not fit is refused", () => {
   const hex = `d840 59 1000 ${"00".repeat(4096)}`;
-  assert.throws(() => textOf(hex, 10_000), JsonTooLarge);
+  assert.throws(() => textOf(hex, 5000), JsonTooLarge);
 });
 
 Deno.test("rounding to half precision gives the nearest value, ties to even", () => {

@@ -1,14 +1,17 @@
 import assert from "node:assert/strict";
 import { OutOfMemory } from "../../../../../src/keyspace/mod.ts";
-import { JsonObject, JsonSyntaxError } from "../../../../../src/json/mod.ts";
+import {
+  type JsonObject,
+  JsonSyntaxError,
+} from "../../../../../src/json/mod.ts";
 import { JsonSpace } from "./_space.ts";
 
 function testSpace(name, test) {
   Deno.test(name, async () => test(await JsonSpace.create()));
 }
 
-function removeKey(edit, key) {
-  edit.merge([], new JsonObject([key], [null]));
+function removeKey(space, edit, key) {
+  edit.merge([], space.value(`{"${key}":null}`));
 }
 
 testSpace("an edit that throws leaves the document as it was", (space) => {
@@ -18,7 +21,7 @@ testSpace("an edit that throws leaves the document as it was", (space) => {
     () =>
       space.edit("k", (edit) => {
         const root = edit.document.root as JsonObject;
-        removeKey(edit, "a");
+        removeKey(space, edit, "a");
         edit.addKey(root, 0, "z", 1);
         edit.merge(["b"], space.value('{"c":null,"d":[{}]}'));
         throw new Error("on purpose");
@@ -35,7 +38,7 @@ testSpace("undoing puts a removed key back where it was", (space) => {
   for (const key of ["b", "a", "c"]) {
     space.edit(
       "k",
-      (edit) => removeKey(edit, key),
+      (edit) => removeKey(space, edit, key),
     );
   }
   space.edit(
@@ -54,7 +57,10 @@ testSpace(
     space.store("k", "[1]");
     const before = space.contents();
     x.undoBegin();
-    space.edit("k", (edit) => edit.insert(edit.document.root as [], 0, 1, [2]));
+    space.edit(
+      "k",
+      (edit) => edit.insert(edit.document.root as [], 0, 1, space.value("[2]")),
+    );
     space.delete("k");
     space.store("k", '{"new":1}');
     const mark = x.undoMark();
@@ -94,7 +100,7 @@ testSpace(
     const usedBytes = x.memoryUsed();
     x.undoBegin();
     space.edit("k", (edit) => {
-      removeKey(edit, "k5");
+      removeKey(space, edit, "k5");
       edit.addKey(edit.document.root, 0, "new", 1);
       edit.replaceAt(["k70000"], 1);
     });
@@ -120,7 +126,7 @@ Deno.test("values that would nest too deep are refused, wherever they are put", 
     const location = innermost();
     space.edit("k", (edit) => {
       const array = edit.valueAt(location) as [];
-      edit.insert(array, location.length, 0, [space.value(deep(120))]);
+      edit.insert(array, location.length, 0, space.value(deep(121)));
     });
   };
   for (let i = 0; i < 7; i++) nest();
@@ -138,13 +144,13 @@ Deno.test("values that would nest too deep are refused, wherever they are put", 
   assert.equal(space.text("l"), after);
 });
 
-Deno.test("a command's values have a bound, and documents do not count toward it", async () => {
+Deno.test("values and documents do not count toward a command's bound", async () => {
   const space = await JsonSpace.create(10_000);
   const long = `"${"x".repeat(20_000)}"`;
-  assert.throws(() => space.value(`[${"1,".repeat(5000)}1]`), OutOfMemory);
-  assert.throws(() => space.value(long), OutOfMemory);
   space.store("k", long);
   assert.equal(space.text("k"), long);
+  space.edit("k", (edit) => edit.replaceAt([], space.value(`[${long}]`)));
+  assert.equal(space.text("k"), `[${long}]`);
 });
 
 testSpace(

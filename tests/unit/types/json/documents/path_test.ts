@@ -6,9 +6,8 @@ import {
   JsonPathError,
   keysTo,
 } from "../../../../../src/json/mod.ts";
-import { parseJson } from "../../../../../src/json/parse.ts";
 import { RewrittenPath } from "../../../../../src/json/path/rewrite.ts";
-import { utf8 } from "./_space.ts";
+import { parseJson, utf8 } from "./_space.ts";
 
 const STORE = parseJson(utf8(
   '{"a":[{"id":1,"n":"USB-c","free-shipping":true},{"id":2.0,"n":"blue"},3],"b":{"a":1e2,"x:y":"é","9":null},"ä":{"big":9007199254740993,"s":"\\ud834\\udd1e"}}',
@@ -47,8 +46,7 @@ Deno.test("paths find places in order", () => {
       ["$.a[?!(@.id)]", "a/2"],
       ["$.a[?(@.n =~ '(?i)usb')]", "a/0"],
       ["$.a[?(@.n =~ '^u')]"],
-      ["$.a[?(@.n =~ '[')]"],
-      ["$.a[?(@.n =~ '(?x)usb')]"],
+      ["$.a[?(@.n =~ '(?ix) u s b')]", "a/0"],
       ["$.a[?match(@.n, 'b.*e')]", "a/1"],
       ["$.a[?search(@.n, 'lu')]", "a/1"],
       ["$.a[?length(@.n)>4]", "a/0"],

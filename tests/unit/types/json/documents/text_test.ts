@@ -10,9 +10,8 @@ import {
   utf8Length,
 } from "../../../../../src/json/mod.ts";
 import { calculate, numberOf } from "../../../../../src/json/number.ts";
-import { parseJson } from "../../../../../src/json/parse.ts";
 import { JsonWriter } from "../../../../../src/json/serialize.ts";
-import { utf8 } from "./_space.ts";
+import { parseJson, utf8 } from "./_space.ts";
 
 const writer = new JsonWriter();
 const decoder = new TextDecoder();
