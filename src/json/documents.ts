@@ -47,6 +47,8 @@ export interface Arguments {
   argLength(index: number): number;
 }
 
+type Write = (writer: JsonWriter) => void;
+
 /** Encodings in which a whole document is stored. */
 export type DocumentEncoding = "json" | "cbor";
 
@@ -136,24 +138,27 @@ export class JsonDocuments {
   }
 
   /** `parseDocument` of the text that a callback writes. */
-  transcode(
-    write: (writer: JsonWriter) => void,
-    isAccepted: boolean,
-  ): NewDocument {
+  transcode(write: Write, rules = FROM_CLIENT): NewDocument {
+    return this.#keep(parseBytes(this.#core, this.#written(write), rules));
+  }
+
+  /** The document whose canonical text a callback writes. @throws OutOfMemory */
+  compose(write: Write): NewDocument {
+    return this.#keep(textOf(this.#core, this.#written(write)));
+  }
+
+  #written(write: Write): Uint8Array {
     const writer = this.#documentWriter;
-    const bytes = orOutOfMemory(() => {
+    return orOutOfMemory(() => {
       writer.begin(COMPACT);
       write(writer);
       return writer.end();
     });
-    const rules = isAccepted ? STORED : FROM_CLIENT;
-    return this.#keep(parseBytes(this.#core, bytes, rules));
   }
 
   /** @throws OutOfMemory */
   documentOf(value: JsonValue): NewDocument {
-    const bytes = orOutOfMemory(() => this.#documentWriter.write(value));
-    return this.#keep(textOf(this.#core, bytes));
+    return this.compose((writer) => writer.value(value));
   }
 
   #keep(text: number): NewDocument {
@@ -185,11 +190,9 @@ export class JsonDocuments {
     encoding: DocumentEncoding = "json",
   ): NewDocument | undefined {
     try {
-      return encoding === "json" ? this.#parse(ptr, length, STORED) : this
-        .transcode(
-          (writer) => writeCbor(writer, this.#core.view(ptr, length)),
-          true,
-        );
+      if (encoding === "json") return this.#parse(ptr, length, STORED);
+      const bytes = this.#core.view(ptr, length);
+      return this.transcode((writer) => writeCbor(writer, bytes), STORED);
     } catch (error) {
       if (isRefusal(error)) return undefined;
       throw error;

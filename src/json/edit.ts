@@ -9,7 +9,7 @@ import {
 } from "./limits.ts";
 import { childOf, type JsonNode, keysTo } from "./path/mod.ts";
 import { exceeded, JsonSyntaxError, JsonTooLarge } from "./problems.ts";
-import { type NewValue, Span } from "./span.ts";
+import { type NewValue, type Run, Span } from "./span.ts";
 import {
   depthOf,
   isContainer,
@@ -35,6 +35,8 @@ type Removals = Map<string | number, Removals | null>;
 
 /** The heap that a container with removals takes. */
 const REMOVALS_BYTES = 240;
+/** The heap that a run of new members takes. */
+const RUN_BYTES = 64;
 
 /**
  * Changes go straight to the document's views (view.ts), whose storage rolls them back if the
@@ -126,11 +128,10 @@ export class JsonEdit {
 
   /** Inserts the elements of an array into one that stands `depth` levels deep. */
   insert(array: JsonArray, depth: number, index: number, elements: Span): void {
-    if (array.length + elements.count() > ARRAY_LENGTH_MAX) {
-      throw exceeded("array");
-    }
+    const run = elements.members();
+    if (array.length + run.count > ARRAY_LENGTH_MAX) throw exceeded("array");
     checkDepth(depth, elements);
-    membersOf(array)!.insert(index, elements);
+    membersOf(array)!.insert(index, run);
   }
 
   remove(array: JsonArray, index: number, count: number): void {
@@ -205,23 +206,42 @@ export class JsonEdit {
     return true;
   }
 
+  /** New members are added last, as many at once as follow each other in the patch. */
   #mergeInto(object: JsonObject, depth: number, patch: Span): void {
+    const runs: Run[] = [];
     patch.forEach((value, name) => {
       const key = name.toValue() as string;
       if (value.isNull) return this.#removeKey(object, key);
-      const isNew = !object.has(key);
-      const old = !isNew && value.isObject ? object.get(key) : undefined;
+      if (!object.has(key)) {
+        checkDepth(depth + 1, value);
+        const from = name.start - 1;
+        if (runs.at(-1)?.to !== from) {
+          this.work.hold(RUN_BYTES);
+          runs.push({ container: patch, from, to: from, count: 0 });
+        }
+        runs.at(-1)!.to = value.end;
+        return void runs.at(-1)!.count++;
+      }
+      const old = value.isObject ? object.get(key) : undefined;
       if (old instanceof JsonObject) {
         return this.#mergeInto(old, depth + 1, value);
       }
-      if (isNew) this.addKey(object, depth, key, value);
-      else {
-        checkDepth(depth + 1, value);
-        membersOf(object)!.set(key, value);
-      }
+      checkDepth(depth + 1, value);
+      membersOf(object)!.set(key, value);
       removeNulls(() => object.get(key), value);
     });
+    for (const run of runs) addMembers(object, run);
   }
+}
+
+function addMembers(object: JsonObject, run: Run): void {
+  let index = object.size;
+  if (index + run.count > OBJECT_SIZE_MAX) throw exceeded("object");
+  membersOf(object)!.insert(index, run);
+  run.container.forEach((value) => {
+    removeNulls(() => object.valueAt(index), value);
+    index++;
+  }, run);
 }
 
 /** Makes a stored copy of a patch the result of applying it to nothing: objects lose their null members. */

@@ -129,8 +129,9 @@ export class JsonWriter {
   #makeRoom(bytes: number): void {
     const needed = this.#length + bytes;
     if (needed <= this.#bytes.length) return;
-    const doubled = Math.min(2 * this.#bytes.length, this.#lengthMax);
-    const larger = new Uint8Array(Math.max(needed, doubled));
+    // Pages that are never written cost nothing, unlike the buffers that wait to be collected.
+    const grown = Math.min(4 * this.#bytes.length, this.#lengthMax);
+    const larger = new Uint8Array(Math.max(needed, grown));
     larger.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = larger;
   }

@@ -1,6 +1,6 @@
 /** Values that a command is given. They go from text to text without becoming a tree or a string. */
 
-import { CLOSE_BRACE, CLOSE_BRACKET, OPEN_BRACE } from "./syntax.ts";
+import { OPEN_BRACE } from "./syntax.ts";
 import type { JsonValue } from "./value.ts";
 
 /** A count of members that no container reaches. */
@@ -28,6 +28,14 @@ export interface ReadableText {
 
 /** What can be written to a document. */
 export type NewValue = JsonValue | Span;
+
+/** Members that follow each other in an array or object, between two of its commas or brackets. */
+export interface Run {
+  readonly container: Span;
+  readonly from: number;
+  to: number;
+  count: number;
+}
 
 /** A range of a text that does not change: one value, unless it says otherwise. */
 export class Span {
@@ -62,24 +70,19 @@ export class Span {
     return this.source.valueIn(this.start, this.end);
   }
 
-  /** The range between the brackets or quotes. */
-  inner(): Span {
-    return new Span(this.source, this.start + 1, this.end - 1);
+  /** All members of an array or object. */
+  members(): Run {
+    const to = this.end - 1;
+    if (this.length > 2) this.source.seek(this.start, ALL);
+    const count = this.length > 2 ? this.source.commasSeen + 1 : 0;
+    return { container: this, from: this.start, to, count };
   }
 
-  /** The number of members of an array or object. */
-  count(): number {
-    if (this.length === 2) return 0;
-    this.source.seek(this.start, ALL);
-    return this.source.commasSeen + 1;
-  }
-
-  /** Calls back with each member of an array or object. The name of an element is empty. */
-  forEach(visit: (value: Span, name: Span) => void): void {
-    if (this.length === 2) return;
+  /** Calls back with each member of an array or object, or of a run of them. The name of an element is empty. */
+  forEach(visit: (value: Span, name: Span) => void, run?: Run): void {
     const { source, isObject } = this;
-    const closing = isObject ? CLOSE_BRACE : CLOSE_BRACKET;
-    for (let at = this.start; source.byteAt(at) !== closing;) {
+    const to = run?.to ?? this.end - 1;
+    for (let at = run?.from ?? this.start; at + 1 < to;) {
       const nameEnd = isObject ? source.stringEnd(at + 1) : at + 1;
       const name = new Span(source, at + 1, nameEnd);
       at = source.seek(at, 1);

@@ -5,7 +5,7 @@
  */
 
 import { parseStored } from "./parse.ts";
-import type { NewValue, Span } from "./span.ts";
+import type { NewValue, Run, Span } from "./span.ts";
 import { type JsonArray, JsonObject, type JsonValue } from "./value.ts";
 
 /** The stored members of an array or object. Those of an object have indexes too. */
@@ -16,8 +16,8 @@ export interface Members {
   get(key: string | number): JsonValue | undefined;
   /** Replaces a member, or adds a key at the end. */
   set(key: string | number, value: NewValue): void;
-  /** Inserts the elements of an array, which has some. */
-  insert(index: number, elements: Span): void;
+  /** Inserts elements into an array, or members with new names at the end of an object. */
+  insert(index: number, run: Run): void;
   /** Appends a string to the one that a member is. */
   extend?(key: string | number, suffix: Span): void;
   remove(key: string | number, count: number): void;

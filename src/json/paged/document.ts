@@ -8,7 +8,7 @@ import type { JsonDocument } from "../edit.ts";
 import { CHARACTERS_A_STEP } from "../limits.ts";
 import { parseStored } from "../parse.ts";
 import { JsonWriter } from "../serialize.ts";
-import { type NewValue, Span } from "../span.ts";
+import { type NewValue, type Run, Span } from "../span.ts";
 import { OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
 import { TextDocument, textOf } from "../text/document.ts";
 import type { JsonValue } from "../value.ts";
@@ -167,10 +167,16 @@ class Container implements Members {
     this.#sinkOf(key)(undefined, text);
   }
 
-  insert(index: number, elements: Span): void {
+  insert(index: number, run: Run): void {
     const { pages } = this.#document;
+    const { container } = run;
+    if (container.isObject) {
+      return container.forEach((value, name) => {
+        pages.putting(this.#number, name.read().slice())(undefined, value);
+      }, run);
+    }
     const sink = pages.inserting(this.#number, index);
-    elements.forEach((element) => sink(undefined, element));
+    container.forEach((element) => sink(undefined, element), run);
   }
 
   remove(key: string | number, count: number): void {

@@ -144,6 +144,17 @@ export class TextDocument implements JsonDocument, Text {
     return this.#core.x.jsonMentions(text, start, end, name, nameBytes) !== 0;
   }
 
+  hashOf(key: string | Span): number {
+    const core = this.#core;
+    const length = key instanceof Span ? key.length : this.#putName(key);
+    const ptr = core.scratch(length);
+    if (ptr === 0) throw new OutOfMemory();
+    if (key instanceof Span) {
+      core.x.jsonTextRead(key.source.text, key.start, key.end, ptr);
+    }
+    return Number(BigInt.asIntN(32, core.x.siphash(ptr, length)));
+  }
+
   /** Puts the text of a key into the core's scratch area, and returns its length. */
   #putName(key: string): number {
     const core = this.#core;
@@ -197,13 +208,13 @@ export class TextDocument implements JsonDocument, Text {
 
   enclose(name: string | undefined, value: NewValue): Uint8Array {
     writer.begin(COMPACT);
-    writer.syntax(name === undefined ? "[" : "{");
+    writer.syntax(",");
     if (name !== undefined) {
       writer.value(name);
       writer.syntax(":");
     }
     writer.value(value);
-    writer.syntax(name === undefined ? "]" : "}");
+    writer.syntax(",");
     return writer.end();
   }
 

@@ -6,7 +6,13 @@
  * ones that `JsonEdit` holds.
  */
 
-import { ALL, type NewValue, type ReadableText, Span } from "../span.ts";
+import {
+  ALL,
+  type NewValue,
+  type ReadableText,
+  type Run,
+  Span,
+} from "../span.ts";
 import { COMMA, OPEN_BRACE, OPEN_BRACKET } from "../syntax.ts";
 import type { JsonArray, JsonObject, JsonValue } from "../value.ts";
 import { arrayView, type Members, ObjectView } from "../view.ts";
@@ -39,8 +45,10 @@ export interface Text extends ReadableText {
   mentions(start: number, end: number, key: string): boolean;
   /** The scalar in a range. */
   parse(start: number, end: number): JsonValue;
-  /** The text of an array with a value, or of an object if it has a name; valid until the next call or search. */
+  /** The text of a value, with its name if it has one, between two commas; valid until the next call or search. */
   enclose(name: string | undefined, value: NewValue): Uint8Array;
+  /** The seeded hash of a key, or of the text of one in a range. */
+  hashOf(key: string | Span): number;
   /** Replaces a range with bytes. @throws OutOfMemory, JsonLimitError */
   splice(start: number, end: number, bytes?: Uint8Array | Span): void;
   /** `splice` with the text of a value. */
@@ -129,15 +137,15 @@ class TextMembers implements Members {
 
   set(key: Key, value: NewValue): void {
     if (this.#find(key) === NOWHERE) {
-      this.#add(NOWHERE, key as string, value, 1);
-      return this.#names?.add(key as string);
+      return this.#add(NOWHERE, key as string, value, 1);
     }
     this.#text.put(this.#valueStart(), this.#valueEnd(), value);
     this.#value = undefined;
   }
 
-  insert(index: number, elements: Span): void {
-    this.#add(this.#find(index), undefined, elements.inner(), elements.count());
+  insert(index: number, { container, from, to, count }: Run): void {
+    const members = new Span(container.source, from + 1, to);
+    this.#add(this.#find(index), undefined, members, count);
   }
 
   extend(key: Key, suffix: Span): void {
@@ -148,7 +156,7 @@ class TextMembers implements Members {
     this.#value = undefined;
   }
 
-  /** Inserts a member, or so many elements, behind a separator or at the end. */
+  /** Inserts a named value, or the text of so many members, behind a separator or at the end. */
   #add(
     separator: number,
     name: string | undefined,
@@ -160,11 +168,12 @@ class TextMembers implements Members {
     const start = this.#isEmpty ? this.#open : at;
     // A long value takes the place of a zero afterwards.
     const isLong = value instanceof Span && value.length > COPIED_BYTES_MAX;
-    // The new text's brackets become the separators around its members.
     const bytes = text.enclose(name, isLong ? 0 : value);
     const last = bytes.length - 1;
-    if (start !== this.#open) bytes[0] = COMMA;
-    if (separator !== NOWHERE) bytes[last] = COMMA;
+    const opening = this.#isObject ? OPEN_BRACE : OPEN_BRACKET;
+    if (start === this.#open) bytes[0] = opening;
+    if (separator === NOWHERE) bytes[last] = opening + TO_CLOSING;
+    this.#names = undefined;
     text.splice(start, at + 1, bytes);
     if (isLong) text.splice(start + last - 1, start + last, value);
     if (this.#length !== NOWHERE) this.#length += count;
@@ -179,7 +188,7 @@ class TextMembers implements Members {
     if (start !== this.#open) text.splice(start, end);
     else text.splice(start + 1, hasNext ? end + 1 : end);
     if (this.#length !== NOWHERE) this.#length -= count;
-    this.#names?.remove(key as string);
+    if (count > 1 || !this.#names?.remove(this.#index)) this.#names = undefined;
     this.#moveTo(hasNext ? this.#index : NOWHERE, start);
   }
 
@@ -257,8 +266,10 @@ class TextMembers implements Members {
     const text = this.#text;
     if (this.#slowSearches > SEARCHES_PER_INDEX) this.#indexNames();
     let found: number;
-    if (this.#names !== undefined) found = this.#find(this.#names.get(name));
-    else {
+    if (this.#names !== undefined) {
+      const isNamed = (index: number) => this.keyAt(index) === name;
+      found = this.#find(this.#names.find(text.hashOf(name), isNamed));
+    } else {
       found = text.seek(this.#open, ALL, name);
       const index = text.commasSeen;
       found = this.#arrive(found, index, index);
@@ -274,17 +285,15 @@ class TextMembers implements Members {
   /** Keeps a command that looks for many names linear, if it has the memory. */
   #indexNames(): void {
     const { length } = this;
-    const { work } = this.#text;
+    const text = this.#text;
     const searches = this.#slowSearches - SEARCHES_PER_INDEX;
     if (searches * MEMBERS_PER_SEARCH < length) return;
     this.#slowSearches = 1;
-    if (2 * length * NAME_BYTES > work.bytesLeft) return;
-    const names = new NameIndex();
-    for (let index = 0; index < length; index++) {
-      const name = this.keyAt(index);
-      work.hold(NAME_BYTES + 2 * name.length);
-      names.add(name);
-    }
-    this.#names = names;
+    if (length * NAME_BYTES > text.work.bytesLeft) return;
+    text.work.hold(length * NAME_BYTES);
+    this.#names = new NameIndex(length, (index) => {
+      const start = this.#find(index) + 1;
+      return text.hashOf(new Span(text, start, text.stringEnd(start)));
+    });
   }
 }

@@ -34,10 +34,31 @@ const ESCAPES: Readonly<Record<string, string>> = {
   // The ends of a text are ends of a word, whatever stands there.
   b: "(?:\\b|^|$)",
   B: "\\B",
-  // RE2 does not tell the beginning of a word from its end.
-  "<": "\\b",
-  ">": "\\b",
+  // These see the frames of bytes.
+  "<": "(?:(?m:^)\\b)",
+  ">": "(?:\\b(?m:$))",
 };
+/** The escapes that match between bytes. */
+const ASSERTIONS = "bB<>";
+
+/**
+ * RE2 does not tell the beginning of a word from its end, but it does so for lines. For `\<` and
+ * `\>`, each byte of the text is therefore framed by two letters, or by line feeds if it is no
+ * part of a word.
+ */
+function framed(text: string): string {
+  return text.replace(
+    /(\w)|[^]/g,
+    (byte, word) => word ? `w${byte}w` : `\n${byte}\n`,
+  );
+}
+
+/** A compiled expression, and how a text is given to it. */
+export interface PosixRegex {
+  readonly regex: LinearRegex;
+  /** As `LinearRegex.test`. */
+  test(text: string): boolean | undefined;
+}
 
 const CLASSES: ReadonlySet<string> = new Set([
   ...["alnum", "alpha", "ascii", "blank", "cntrl", "digit", "graph", "lower"],
@@ -48,15 +69,24 @@ const CLASSES: ReadonlySet<string> = new Set([
 export function compilePosix(
   pattern: string,
   ignoresCase: boolean,
-): LinearRegex {
+): PosixRegex {
   if (pattern === "") {
     throw new RegexError("ERR regular expression is empty");
   }
+  const plain = new Translation(pattern, ignoresCase, false);
+  const source = plain.run();
   const regex = LinearRegex.compile(
-    new Translation(pattern, ignoresCase).run(),
+    plain.needsFrames
+      ? `(?s)^(?:...)*?(?:${new Translation(pattern, ignoresCase, true).run()})`
+      : source,
   );
   if (regex === null) throw invalid("Out of memory");
-  return regex;
+  if (!plain.needsFrames) return { regex, test: (text) => regex.test(text) };
+  return {
+    regex,
+    test: (text) =>
+      regex.canTest(3 * text.length) ? regex.test(framed(text)) : undefined,
+  };
 }
 
 /** A character as RE2 has it anywhere. */
@@ -90,6 +120,9 @@ function otherCases(first: string, last: string): string {
 
 /** A pattern on its way to RE2's syntax. */
 class Translation {
+  /** Whether the pattern has `\<` or `\>`. */
+  needsFrames = false;
+  readonly #hasFrames: boolean;
   readonly #pattern: string;
   #at = 0;
   #ignoresCase: boolean;
@@ -103,7 +136,8 @@ class Translation {
   readonly #open: { readonly start: number; readonly ignoresCase: boolean }[] =
     [];
 
-  constructor(pattern: string, ignoresCase: boolean) {
+  constructor(pattern: string, ignoresCase: boolean, hasFrames: boolean) {
+    this.#hasFrames = hasFrames;
     this.#pattern = pattern;
     this.#ignoresCase = ignoresCase;
   }
@@ -133,8 +167,9 @@ class Translation {
       case ")":
         return this.#open.length > 0 ? this.#closeGroup() : this.#letter(")");
       case "[":
-        return this.#atom(this.#bracket());
+        return this.#byte(this.#bracket());
       case ".":
+        return this.#byte(character);
       case "^":
       case "$":
         return this.#atom(character);
@@ -155,9 +190,14 @@ class Translation {
     this.#text += text;
   }
 
+  /** An atom that matches one byte. */
+  #byte(text: string): void {
+    this.#atom(this.#hasFrames ? `.${text}.` : text);
+  }
+
   #letter(character: string): void {
     const isBoth = this.#ignoresCase && isLetter(character);
-    this.#atom(
+    this.#byte(
       isBoth ? `[${character}${otherCase(character)}]` : literal(character),
     );
   }
@@ -238,15 +278,18 @@ class Translation {
     const character = this.#pattern[this.#at++];
     if (character === undefined) throw invalid("Trailing backslash");
     if (Object.hasOwn(ESCAPES, character)) {
-      return this.#atom(ESCAPES[character]);
+      this.needsFrames ||= character === "<" || character === ">";
+      return ASSERTIONS.includes(character)
+        ? this.#atom(ESCAPES[character])
+        : this.#byte(ESCAPES[character]);
     }
     if (character >= "0" && character <= "9") {
       this.#reference = Math.max(this.#reference, Number(character));
       return this.#atom("(?:)");
     }
-    if (character === "x") return this.#atom(this.#hexadecimal());
+    if (character === "x") return this.#byte(this.#hexadecimal());
     if (character === "Q") return this.#quoted();
-    this.#atom(literal(character));
+    this.#byte(literal(character));
   }
 
   #hexadecimal(): string {

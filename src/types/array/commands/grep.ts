@@ -1,6 +1,5 @@
 /** `ARGREP`: searching the values of an array. */
 
-import type { LinearRegex } from "../../../base/linear_regex.ts";
 import {
   GREP_ALL,
   GREP_ASK,
@@ -29,7 +28,12 @@ import {
 import { replyMark } from "../../string/commands/_values.ts";
 import { refuse } from "../../_arguments.ts";
 import { INVALID_INDEX } from "./_array.ts";
-import { compilePosix, invalid, RegexError } from "./_regex.ts";
+import {
+  compilePosix,
+  invalid,
+  type PosixRegex,
+  RegexError,
+} from "./_regex.ts";
 import { needLimit } from "./get.ts";
 
 /** `ARGREP` */
@@ -95,7 +99,7 @@ interface Condition {
 /** Conditions and options of one command. */
 interface Search {
   readonly conditions: readonly Condition[];
-  readonly regexes: readonly LinearRegex[];
+  readonly regexes: readonly PosixRegex[];
   /** GREP_… */
   readonly flags: number;
   readonly limit: number;
@@ -163,15 +167,15 @@ function compileAll(
   call: Call,
   conditions: readonly Condition[],
   flags: number,
-): LinearRegex[] | undefined {
+): PosixRegex[] | undefined {
   const ignoresCase = (flags & GREP_IGNORE_CASE) !== 0;
-  const regexes: LinearRegex[] = [];
+  const regexes: PosixRegex[] = [];
   let instructions = 0;
   try {
     for (const { kind, argument } of conditions) {
       if (kind !== GREP_REGEX) continue;
       const regex = compilePosix(call.argText(argument), ignoresCase);
-      instructions += regex.size;
+      instructions += regex.regex.size;
       if (instructions > INSTRUCTIONS_MAX) throw invalid("Out of memory");
       regexes.push(regex);
     }
@@ -213,8 +217,8 @@ function run(call: Call, { regexes, flags }: Search): string | undefined {
     const text = core.text(x.arrayGrepTextPtr(), length);
     stepsLeft += VALUE_STEPS + length * CHARACTER_STEPS;
     let matches: boolean | undefined = wantsAll;
-    for (const regex of regexes) {
-      matches = regex.test(text);
+    for (const { regex, test } of regexes) {
+      matches = test(text);
       if (matches === undefined) {
         return "ERR text too long for the regular expression";
       }
