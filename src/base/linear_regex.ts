@@ -78,9 +78,14 @@ export class LinearRegex {
     return steps;
   }
 
+  /** Whether a text of this length is short enough for `test`. */
+  canTest(length: number, workMax = WORK_MAX): boolean {
+    return this.size * length <= workMax;
+  }
+
   /** Whether a part of the text matches; undefined if it would take too long to tell. */
   test(text: string, workMax = WORK_MAX): boolean | undefined {
-    if (this.size * text.length > workMax) return undefined;
+    if (!this.canTest(text.length, workMax)) return undefined;
     const isOnePass = this.#expression.re2().onepass !== null;
     if (!isOnePass && !this.#isMetered) this.#meter();
     this.lastSteps = STEPS.match +

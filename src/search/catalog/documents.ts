@@ -18,8 +18,13 @@ import {
   compileJsonField,
   compileJsonTexts,
   JSON_TAG,
+  storedPath,
 } from "../../types/json/fields.ts";
-import type { Schema, VectorField } from "../model/schema.ts";
+import {
+  metadataFields,
+  type Schema,
+  type VectorField,
+} from "../model/schema.ts";
 import { vectorBytesOf, vectorsOf } from "../text/field_values.ts";
 import { isClientError } from "./errors.ts";
 import { DOCUMENT_BYTES_MAX } from "./limits.ts";
@@ -37,6 +42,13 @@ export interface StoredDocument {
   pairs(): [name: string, value: string][];
 }
 
+/** The hash fields or JSON paths that a schema names. */
+export function selectorsOf(schema: Schema): string[] {
+  return schema.fields.map(({ selector }) => selector).concat(
+    metadataFields(schema),
+  );
+}
+
 /** Makes the documents of one index, and caches their compiled selectors. */
 export class DocumentReader {
   /** The type of the keys, as the core numbers it. */
@@ -44,14 +56,20 @@ export class DocumentReader {
   readonly #stores: ValueStores;
   readonly #valuesOf: (selector: string) => FieldReader;
   readonly #textsOf: (selector: string) => FieldReader;
-  readonly #digestsOf = cached(compileJsonDigests);
+  readonly #digestsOf: (selector: string) => FieldReader;
 
-  constructor(stores: ValueStores, on: Schema["on"]) {
-    const isHash = on === "HASH";
+  constructor(stores: ValueStores, schema: Schema) {
+    const isHash = schema.on === "HASH";
+    const own = new Set(selectorsOf(schema));
+    const ofJson = (compile: (path: string) => FieldReader) =>
+      cached((path) => compile(own.has(path) ? storedPath(path) : path));
     this.type = isHash ? HASH_TAG : JSON_TAG;
     this.#stores = stores;
-    this.#valuesOf = cached(isHash ? compileHashField : compileJsonField);
-    this.#textsOf = isHash ? this.#valuesOf : cached(compileJsonTexts);
+    this.#valuesOf = isHash
+      ? cached(compileHashField)
+      : ofJson(compileJsonField);
+    this.#textsOf = isHash ? this.#valuesOf : ofJson(compileJsonTexts);
+    this.#digestsOf = ofJson(compileJsonDigests);
   }
 
   /** The document of an entry of the right type, valid as long as the entry. */

@@ -1,7 +1,7 @@
 /** Parses the fields that follow `SCHEMA`. */
 
 import { FieldError } from "../../types/fields.ts";
-import { compileJsonField } from "../../types/json/fields.ts";
+import { compileJsonField, storedPath } from "../../types/json/fields.ts";
 import { SearchError } from "../model/errors.ts";
 import type {
   Field,
@@ -64,7 +64,7 @@ export function parseFields(
 /** Throws `SearchError` unless the text is a JSONPath. */
 export function checkPath(path: string, place: string): void {
   try {
-    compileJsonField(path);
+    compileJsonField(storedPath(path));
   } catch (error) {
     if (!(error instanceof FieldError)) throw error;
     throw new SearchError(`Invalid JSONPath '${path}' in ${place}`, "PATH_BAD");

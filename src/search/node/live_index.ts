@@ -111,7 +111,7 @@ export class LiveIndex implements KeyObserver {
   ) {
     const { schema, skipsInitialScan } = this.definition = definition;
     this.#host = host;
-    this.#reader = new DocumentReader(host.server, schema.on);
+    this.#reader = new DocumentReader(host.server, schema);
     this.#selectors = [
       ...new Set([
         ...schema.fields.map(({ selector }) => selector),

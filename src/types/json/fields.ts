@@ -1,6 +1,11 @@
 /** Reads the fields of JSON documents by JSONPath. */
 
-import { fromBytes, fromText } from "../../base/byte_string.ts";
+import {
+  type ByteString,
+  fromBytes,
+  fromText,
+  toText,
+} from "../../base/byte_string.ts";
 import { TYPE_JSON } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
@@ -59,6 +64,16 @@ export function compileJsonDigests(selector: string): FieldReader {
 /** Whether a selector is such as `$t`. That is `$.t` here, but the member `$t` to JSON commands. */
 export function omitsFirstPoint(selector: string): boolean {
   return selector[0] === "$" && isLegacyPath(selector);
+}
+
+/** The path that a stored definition stands for. Releases up to 0.6.0 took invalid UTF-8 for U+FFFD. */
+export function storedPath(selector: ByteString): ByteString {
+  return fromText(toText(selector));
+}
+
+/** Whether the values at a path can differ from those that releases up to 0.6.0 found. */
+export function hasNewMeaning(selector: ByteString): boolean {
+  return selector.startsWith("\xef\xbb\xbf") || selector.includes("=~");
 }
 
 function compileReader(

@@ -1,11 +1,14 @@
 /** The common parts of the commands that change the catalog. */
 
+import { decodeText } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { CommandSpec, Handler } from "../../../framework/spec.ts";
-import { STRING_BYTES } from "../../catalog/catalog.ts";
+import { type Catalog, STRING_BYTES } from "../../catalog/catalog.ts";
 import { type Change, tooLarge } from "../../catalog/changes.ts";
+import { selectorsOf } from "../../catalog/documents.ts";
 import { withSearchErrors } from "../../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../../catalog/limits.ts";
+import { SearchError } from "../../model/errors.ts";
 import { Search } from "../../node/search.ts";
 
 /** The arguments behind the command's name. Throws `SearchError` if no catalog could hold them. */
@@ -21,8 +24,31 @@ export function applying(change: Change): Handler {
   return withSearchErrors((call: Call) => {
     const search = call.services.get(Search);
     const args = argumentsOf(call);
-    search.change(call, { edit: (catalog) => change(catalog, args) });
+    const { isPropagated } = call;
+    search.change(call, {
+      edit(catalog) {
+        const changed = change(catalog, args);
+        if (!isPropagated) checkNewPaths(catalog, changed);
+        return changed;
+      },
+    });
   });
+}
+
+/** Throws `SearchError` if a change adds a JSON path that is not UTF-8. Stored definitions may have one. */
+function checkNewPaths(before: Catalog, after: Catalog): void {
+  for (const [name, { schema }] of after.indexes) {
+    const old = before.indexes.get(name)?.schema;
+    if (schema === old || schema.on !== "JSON") continue;
+    const known = old === undefined ? [] : selectorsOf(old);
+    for (const path of selectorsOf(schema)) {
+      if (decodeText(path) !== undefined || known.includes(path)) continue;
+      throw new SearchError(
+        `JSONPath '${path}' is not valid UTF-8`,
+        "PATH_BAD",
+      );
+    }
+  }
 }
 
 /** The traits of a command that adds to the catalog. */

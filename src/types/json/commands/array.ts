@@ -208,7 +208,11 @@ function popOptions(call: Call): PopOptions {
   const hasFormat = call.argc > 3 && call.argIs(2, "format");
   const format = hasFormat ? popFormat(call, shortText(call, 3)) : "STRINGS";
   const place = hasFormat ? 4 : 2;
-  const index = place + 1 < call.argc ? call.argInteger(place + 1) : undefined;
+  const index = place + 1 < call.argc ? call.argInteger(place + 1) : -1;
+  // RedisJSON takes the last element then.
+  if (index === undefined && !call.isPropagated) {
+    throw new JsonError(NOT_AN_INTEGER);
+  }
   return { format, path: pathAt(call, place), index: Number(index ?? -1) };
 }
 

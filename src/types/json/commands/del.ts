@@ -8,6 +8,7 @@ import {
   JsonObject,
   type JsonValue,
   toDouble,
+  withRoot,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
@@ -24,6 +25,7 @@ import {
   dropsMark,
   needDocumentEntry,
   pathAt,
+  pathText,
 } from "./_documents.ts";
 import { replying } from "./_errors.ts";
 
@@ -70,12 +72,12 @@ function delHandler(call: Call): void {
   const entry = documentEntry(call, 1);
   if (entry === 0) return call.reply.integer(0);
   let deleted = 1;
-  const path = pathAt(call, 2);
-  let deletesKey = path.isRoot;
+  let deletesKey = withRoot(pathText(call, 2)) === "$";
   if (deletesKey && call.argc > 2 && dropsMark(call, call.argText(2))) {
     deletesKey = false;
     deleted = json.edit(db, entry, removeFirstMember);
   } else if (!deletesKey) {
+    const path = pathAt(call, 2);
     deleted = json.edit(db, entry, (edit) => {
       const { root } = edit.document;
       const nodes = path.find(root, edit.work);

@@ -40,7 +40,7 @@ import {
   shortText,
   valueAt,
 } from "./_documents.ts";
-import { JsonError, NEW_AT_ROOT, replying } from "./_errors.ts";
+import { JsonError, NEW_AT_ROOT, NO_PATH, replying } from "./_errors.ts";
 import { perKey } from "../../../framework/forwarding_policy.ts";
 
 /** `JSON.SET` */
@@ -233,13 +233,12 @@ function givenDocument(call: Call, options: SetOptions): NewDocument {
     ? json.transcode(
       (writer) =>
         writeBson(writer, core.view(call.argPtr(3), call.argLength(3))),
-      false,
     )
     : documentAt(call, 3);
   if (floatFormat !== undefined) {
     const value = json.spanOf(document).toValue();
     const round = roundingOf(call, floatFormat);
-    document = json.transcode((out) => writeRounded(out, value, round), true);
+    document = json.compose((writer) => writeRounded(writer, value, round));
   }
   if (isReplay || !effects.isRecording) return document;
   call.rewrite([
@@ -351,6 +350,8 @@ function act(call: Call, action: Action): Outcome {
       edit.replaceAt(location, each);
     return applyUpdates(edit, action.updates, action.value, replace);
   });
+  // RedisJSON drops such a value, and stores the others.
+  if (!isStored && !call.isPropagated) throw new JsonError(NO_PATH);
   return isStored ? "changed" : "unchanged";
 }
 
