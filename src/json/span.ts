@@ -39,6 +39,8 @@ export interface Run {
 
 /** A range of a text that does not change: one value, unless it says otherwise. */
 export class Span {
+  #firstByte = 0;
+
   constructor(
     readonly source: ReadableText,
     readonly start: number,
@@ -50,7 +52,7 @@ export class Span {
   }
 
   get firstByte(): number {
-    return this.source.byteAt(this.start);
+    return this.#firstByte ||= this.source.byteAt(this.start);
   }
 
   get isObject(): boolean {

@@ -21,6 +21,8 @@ import { type Container, type Text, viewAt } from "./members.ts";
 const HEAP_BYTES_PER_BYTE = 2;
 /** Most digits of an integer that is surely a safe one. */
 const SAFE_DIGITS = 15;
+/** With its quotes. V8 would keep a longer one as a list of its parts. */
+const SHORT_STRING_BYTES_MAX = 14;
 const ZERO = 0x30;
 
 const NOTHING = new Uint8Array(0);
@@ -203,7 +205,20 @@ export class TextDocument implements JsonDocument, Text {
       if (at === end) return value;
     } else this.work.step(length / CHARACTERS_A_STEP);
     this.work.noteParsed(length * HEAP_BYTES_PER_BYTE);
-    return parseStored(this.read(start, end));
+    return this.#shortString(start, end) ?? parseStored(this.read(start, end));
+  }
+
+  /** The string in a range, if it is short, ASCII and without escapes, as most names are. */
+  #shortString(start: number, end: number): string | undefined {
+    if (end - start > SHORT_STRING_BYTES_MAX) return undefined;
+    if (this.byteAt(start) !== QUOTE) return undefined;
+    let text = "";
+    for (let at = start + 1; at < end - 1; at++) {
+      const byte = this.byteAt(at);
+      if (byte > 0x7f || byte === BACKSLASH) return undefined;
+      text += String.fromCharCode(byte);
+    }
+    return text;
   }
 
   enclose(name: string | undefined, value: NewValue): Uint8Array {
