@@ -21,6 +21,7 @@ import { tierOn } from "../tier/state";
 import { readTemplate, templatesDrop } from "../types/hash/rdb_templates";
 import { forgetConsumerTimes, keepConsumerTimes } from "../types/stream/rdb_consumer_times";
 import { takeRecounted } from "../types/stream/rdb_decode";
+import { foundMatrix, longMatrixFollows, matrixSkipBegin } from "../types/vector_set/rdb_matrix";
 import { isBlessedField } from "./blessed";
 import { decodedDrop, decodedIsDocument, decodedTakeAux, decodeValue, isValueType } from "./decode";
 import { decodedStore } from "./decode_store";
@@ -37,6 +38,7 @@ import {
   read64,
   readByte,
   readLength,
+  readRaw,
   readString,
   textLength,
   textPtr,
@@ -118,6 +120,11 @@ export const LOAD_FUNCTION_PARTS: u32 = 9;
 export const LOAD_RECOUNTED: u32 = 10;
 /** A piece of the text of a document at `rdbText…`, which the host is to add to `loadPages`. */
 export const LOAD_DOCUMENT_PIECE: u32 = 11;
+/**
+ * A vector set has been consumed up to a long matrix, which the host is to skip (`matrixSkip`).
+ * It is then read again: `loadParts…`, an empty string, and what follows the matrix.
+ */
+export const LOAD_MATRIX: u32 = 12;
 
 /** Results of `readRecord` alone: the name of a key follows, of `keyType` or blessed. */
 export const RECORD_KEY: u32 = 254;
@@ -327,6 +334,18 @@ function refuseType(type: u32): u32 {
   return LOAD_BAD;
 }
 
+/** If a vector set with a long matrix follows, moves the input to the matrix and returns true. */
+function movesToMatrix(): bool {
+  const place = inputPause();
+  const follows = longMatrixFollows(readLength());
+  inputResume(place);
+  if (!follows) return false;
+  partsLength = foundMatrix.lengthPtr - parts;
+  readRaw(foundMatrix.entriesPtr - at);
+  matrixSkipBegin();
+  return true;
+}
+
 /** Puts the key into its database. */
 function readKey(type: u32): u32 {
   if (!isValueType(type)) return refuseType(type);
@@ -335,6 +354,8 @@ function readKey(type: u32): u32 {
     problemNoteAbout(PROBLEM_KEY_META, requiredClass);
     return LOAD_BAD;
   }
+  if (type == RDB_MODULE_2 && !isSegmented && movesToMatrix()) return LOAD_MATRIX;
+  if (problem != 0) return LOAD_BAD;
   if (type == RDB_JSON && !coldOn) expectDocument();
   if (coldOn || tierOn) {
     // Whatever the key holds is fetched now, as that reads, too.
@@ -427,6 +448,7 @@ function readBlessed(): u32 {
 /** Reads one record and applies it; LOAD_MORE if nobody needs to hear of it. */
 function loadRecord(): u32 {
   if (piecesUnread != 0) return readPiece();
+  parts = at;
   const result = readRecord(databasesCount());
   if (result == RECORD_KEY) return readKey(keyType);
   return result == RECORD_BLESSED ? readBlessed() : result;

@@ -20,6 +20,7 @@ import { tierExpect } from "../tier/balance";
 import { pagingIsStarted } from "../tier/paging";
 import { passInlineNames, templateFieldCount } from "../types/hash/rdb_templates";
 import { NO_TYPE, typeOfModule, typeOfRdbType } from "../types/table";
+import { longMatrixFollows } from "../types/vector_set/rdb_matrix";
 import { SCORE_NAN } from "../types/zset/rdb_decode";
 import { isValkeyFile, numberFrom, VALKEY_HASH, VALKEY_SLOT_IMPORT } from "./dialect";
 import {
@@ -114,6 +115,8 @@ let rdbType: u32 = NO_RDB_TYPE;
 let elementCount: u64 = 0;
 /** The ID that `I` has found. */
 let moduleType: u64 = 0;
+/** Whether the value behind it begins with a matrix that the loader skips. */
+let hasLongMatrix: bool = false;
 let passedBytes: f64 = 0;
 /** `expandedBytes` at the end of what is measured. */
 let expandedAtMeasured: u64 = 0;
@@ -131,6 +134,7 @@ export function measureReset(): void {
   depth = 0;
   rdbType = NO_RDB_TYPE;
   moduleType = 0;
+  hasLongMatrix = false;
   passedBytes = 0;
   isCut = false;
   isLastPiece = false;
@@ -306,7 +310,7 @@ function step(): void {
   if (symbol == 0x23) repetitions = readLength();
   else if (symbol == 0x54) repetitions = templateFieldCount(readLength());
   else if (symbol == 0x4e) repetitions = passInlineNames();
-  else if (symbol == 0x49) moduleType = readLength();
+  else if (symbol == 0x49) hasLongMatrix = longMatrixFollows(moduleType = readLength());
   else if (symbol == 0x4f) passOptional();
   else if (symbol == 0x4d) {
     if (skipModulePart()) return;
@@ -354,7 +358,7 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
   const mayDivide = !isCut && isDivisible(rdbType);
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
-  if (rdbType == RDB_MODULE_2) return !isShort || mayDivide && hasParts(typeOfModule(moduleType));
+  if (rdbType == RDB_MODULE_2) return !isShort || hasLongMatrix && !isCut || mayDivide && hasParts(typeOfModule(moduleType));
   return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern) || hasTrailer(rdbType));
 }
 

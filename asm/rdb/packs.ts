@@ -294,7 +294,8 @@ function skipTo(lp: u32, p: u32, step: u32): u32 {
 function isUniqueByTable(lp: u32, count: u32, step: u32): bool {
   let slots: u32 = 1;
   while (slots < count << 1) slots <<= 1;
-  const table = alloc(slots << 2);
+  // The bytes of a larger table would overflow.
+  const table: u32 = slots < 1 << 30 ? alloc(slots << 2) : 0;
   if (table == 0) {
     problemNote(PROBLEM_MEMORY);
     return false;

@@ -40,3 +40,4 @@ export {
   vectorSearchTextPtr,
 } from "./commands/search";
 export { vectorSetTotal } from "./vector_set";
+export { matrixIsSkipped, matrixSkip } from "./rdb_matrix";

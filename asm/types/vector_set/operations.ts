@@ -21,7 +21,8 @@ import {
   vectorSetWeight,
 } from "./paged";
 import { loadSetPart } from "./rdb_decode";
-import { encodePiece, encodeVectorSet, VECTOR_SET_MODULE, VECTOR_SET_VERSION } from "./rdb_encode";
+import { encodePiece, encodeVectorSet } from "./rdb_encode";
+import { VECTOR_SET_MODULE, VECTOR_SET_VERSION, VERSION_WITHOUT_MATRIX } from "./rdb_matrix";
 import { TYPE_VECTOR_SET } from "./tag";
 
 @unmanaged
@@ -74,7 +75,7 @@ export function registerVectorSet(): void {
   type.scanNames = vectorSetScanNames;
   type.countNames = (entry: u32): u32 => setCount(entryRest(entry));
   type.digestElement = vectorSetDigestElement;
-  registerModule(TYPE_VECTOR_SET, VECTOR_SET_MODULE, 1 << VECTOR_SET_VERSION);
+  registerModule(TYPE_VECTOR_SET, VECTOR_SET_MODULE, 1 << VECTOR_SET_VERSION | 1 << VERSION_WITHOUT_MATRIX);
   const paged = pagedOperations(TYPE_VECTOR_SET);
   paged.weight = vectorSetWeight;
   paged.create = pagedSetNew;

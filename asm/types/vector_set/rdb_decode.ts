@@ -8,7 +8,6 @@
  * ID is the lower half of one less.
  */
 import { bufferData, bufferNew, bufferReserve, bufferTake } from "../../base/buffer";
-import { alloc } from "../../base/memory";
 import { siphash } from "../../base/siphash";
 import { RECORDS_MAX } from "../../paged/layout";
 import { inputPause, inputResume, textLength, textPtr } from "../../rdb/input";
@@ -43,9 +42,8 @@ import {
 import { linksCount } from "../../structures/hnsw/links";
 import { heapPush, heapSort } from "../../structures/hnsw/near";
 import { nodeToChange } from "../../structures/hnsw/nodes";
-import { matrixValue } from "./given";
-import { graphOf, SET_MATRIX, setCount } from "./layout";
-import { VECTORS_HAVE_ATTRIBUTES, VECTORS_HAVE_MATRIX } from "./rdb_encode";
+import { graphOf, setCount } from "./layout";
+import { takeMatrix, VECTORS_HAVE_ATTRIBUTES, VECTORS_HAVE_MATRIX } from "./rdb_matrix";
 import { setAppend, setAttributes, setFind, setNew } from "./vector_set";
 
 /** The M of sets in files that do not tell it. */
@@ -105,9 +103,6 @@ export function readSet(pages: u32): u32 {
   if (statedFlags & VECTORS_HAVE_MATRIX) {
     input = readUpTo(DIMENSION_MAX);
     if (input < components || !readText()) problemNote(PROBLEM_VECTORS);
-    else if (<u64>textLength != <u64>input * components << 2) {
-      problemNote(PROBLEM_VECTORS);
-    }
   }
   if (components == 0 || by > VECTOR_BIN || m < M_MIN || m > M_MAX) {
     problemNote(PROBLEM_VECTORS);
@@ -115,23 +110,8 @@ export function readSet(pages: u32): u32 {
   if (problem != 0) return 0;
   const set = setNew(components, by, m, input, pages);
   if (set == 0) problemNote(PROBLEM_MEMORY);
-  else if (input != 0) keepMatrix(set, components, input);
+  else if (input != 0) takeMatrix(set);
   return set;
-}
-
-/** Keeps the matrix at `textPtr`, unless it is the usual one. */
-function keepMatrix(set: u32, rows: u32, columns: u32): void {
-  let at = textPtr;
-  for (let row: u32 = 0; row < rows; row++) {
-    for (let column: u32 = 0; column < columns; column++, at += 4) {
-      if (load<f32>(at) == matrixValue(columns, row, column)) continue;
-      const matrix = alloc(textLength);
-      if (matrix == 0) return problemNote(PROBLEM_MEMORY);
-      memory.copy(matrix, textPtr, textLength);
-      store<u32>(set, matrix, SET_MATRIX);
-      return;
-    }
-  }
 }
 
 // ----------------------------------------------------------- elements and nodes

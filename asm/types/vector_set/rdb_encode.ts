@@ -4,40 +4,21 @@
  * works out itself.
  */
 import { entryRest } from "../../paged/layout";
-import { MODULE_STRING } from "../../rdb/layout";
 import { putModuleBytes, putModuleEnd, putModuleId, putModuleString, putModuleUnsigned } from "../../rdb/module_value";
-import { putLength, putRaw, rdbOutLength } from "../../rdb/out";
+import { rdbOutLength } from "../../rdb/out";
 import { goOnAt, PIECE_BYTES, place } from "../../rewrite/progress";
 import { Graph, linkAt, linksOf, linksRoom, nodeAt, plainBytes, vectorOf } from "../../structures/hnsw/layout";
-import { matrixValue } from "./given";
-import { graphOf, SET_ATTRIBUTES, SET_INPUT, SET_MATRIX, setCount } from "./layout";
+import { graphOf, SET_ATTRIBUTES, SET_INPUT, setCount } from "./layout";
+import {
+  omitsMatrix,
+  putMatrix,
+  VECTOR_SET_MODULE,
+  VECTOR_SET_VERSION,
+  VECTORS_HAVE_ATTRIBUTES,
+  VECTORS_HAVE_MATRIX,
+  VERSION_WITHOUT_MATRIX,
+} from "./rdb_matrix";
 import { attributesAt, nameAt, shownLength } from "./vector_set";
-
-/** The name of the module type, and the version of its encoding. */
-export const VECTOR_SET_MODULE: string = "vectorset";
-export const VECTOR_SET_VERSION: u32 = 0;
-
-/** Flags of a vector set: parts that it has. */
-export const VECTORS_HAVE_MATRIX: u32 = 1;
-export const VECTORS_HAVE_ATTRIBUTES: u32 = 2;
-
-const VALUE: u32 = <u32>memory.data(4, 4);
-
-/** The matrix of the projection, row by row. */
-function putMatrix(set: u32, input: u32): void {
-  const dimension = graphOf(set).dimension;
-  const matrix = load<u32>(set, SET_MATRIX);
-  putModuleUnsigned(input);
-  if (matrix != 0) return putModuleBytes(matrix, input * dimension << 2);
-  putLength(MODULE_STRING);
-  putLength(input * dimension << 2);
-  for (let row: u32 = 0; row < dimension; row++) {
-    for (let column: u32 = 0; column < input; column++) {
-      store<f32>(VALUE, matrixValue(input, row, column));
-      putRaw(VALUE, 4);
-    }
-  }
-}
 
 /** ID, layers with their links, and what the vector was before it was brought to form. */
 function putNode(graph: Graph, number: u32): void {
@@ -86,7 +67,7 @@ export function encodeHead(set: u32): void {
   const count = setCount(set);
   const input = load<u32>(set, SET_INPUT);
   const hasAttributes = load<u32>(set, SET_ATTRIBUTES) != 0;
-  putModuleId(VECTOR_SET_MODULE, VECTOR_SET_VERSION);
+  putModuleId(VECTOR_SET_MODULE, omitsMatrix(set) ? VERSION_WITHOUT_MATRIX : VECTOR_SET_VERSION);
   putModuleUnsigned(graph.dimension);
   putModuleUnsigned(count);
   putModuleUnsigned(<u32>graph.quantisation | <u32>graph.m << 8);
@@ -94,7 +75,9 @@ export function encodeHead(set: u32): void {
     (input != 0 ? VECTORS_HAVE_MATRIX : 0) |
       (hasAttributes ? VECTORS_HAVE_ATTRIBUTES : 0),
   );
-  if (input != 0) putMatrix(set, input);
+  if (input == 0) return;
+  putModuleUnsigned(input);
+  putMatrix(set);
 }
 
 /** Writes the element of a node. */

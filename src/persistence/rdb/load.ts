@@ -18,6 +18,7 @@ import {
   LOAD_END,
   LOAD_FUNCTION,
   LOAD_FUNCTION_PARTS,
+  LOAD_MATRIX,
   LOAD_MODULE_AUX,
   LOAD_MORE,
   LOAD_RECOUNTED,
@@ -59,6 +60,8 @@ const WINDOW_BYTES_MAX = 0xf000_0000;
 /** Records between two looks at the clock. */
 const RECORDS_A_STEP = 128;
 const CHECKSUM_BYTES = 8;
+const MATRIX_ENTRY_BYTES = 4;
+const EMPTY_STRING = Uint8Array.of(0);
 /** Digits of a replication ID. */
 const ID_LENGTH = 40;
 /** The last version we know everything of, and the first that has a checksum. */
@@ -159,6 +162,10 @@ export class RdbLoad {
   /** The window ends within a record. */
   #isPartial = false;
   #isBehindRecords = false;
+  /** While the matrix of a vector set is skipped: its record up to there, with an empty matrix. */
+  #matrixHead: Uint8Array | undefined;
+  /** Bytes at the start of the unread part that were consumed before, and have been put back. */
+  #repeatedBytes = 0;
   /** Offset in the file of the window's unread part. */
   #offset = 0;
   #version = 0;
@@ -287,6 +294,10 @@ export class RdbLoad {
     const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
     do {
       if (this.#isBehindRecords) return !this.#readChecksum();
+      if (this.#matrixHead !== undefined) {
+        if (!this.#skipMatrix(this.#matrixHead)) return true;
+        continue;
+      }
       if (this.#isPartial && !this.#completeRecord()) return true;
       if (this.#segments.count === 0) this.#loadRecords(RECORDS_A_STEP);
       else this.#segments.lend(() => this.#loadRecords(1));
@@ -302,6 +313,23 @@ export class RdbLoad {
     if (result === LOAD_END) this.#endRecords();
     else if (result === LOAD_MORE) this.#isPartial = true;
     else this.#hear(result);
+  }
+
+  /** Skips a window of a long matrix, and at its end puts the head back; false if the source has no more yet. */
+  #skipMatrix(head: Uint8Array): boolean {
+    const core = this.#core;
+    if (!this.#fill(MATRIX_ENTRY_BYTES)) return false;
+    const bytes = core.x.matrixSkip(this.#unread.start, this.#unread.length);
+    if (bytes === 0) throw this.#error("The matrix of a vector set is corrupt");
+    this.#consume(bytes >>> 0);
+    if (core.x.matrixIsSkipped() === 0) return true;
+    const unread = concatenated([head, this.rest]);
+    this.#makeRoom(Math.max(unread.length, this.#windowBytes));
+    core.u8.set(unread, this.#window);
+    this.#filled = unread.length;
+    this.#repeatedBytes = head.length;
+    this.#matrixHead = undefined;
+    return true;
   }
 
   #endRecords(): void {
@@ -396,6 +424,9 @@ export class RdbLoad {
     } else if (result === LOAD_FUNCTION_PARTS) {
       const parts = core.bytes(x.loadParts(), x.loadPartsLength());
       this.#hearLibrary(this.#options.loadLibraryParts(parts));
+    } else if (result === LOAD_MATRIX) {
+      const head = core.view(x.loadParts(), x.loadPartsLength());
+      this.#matrixHead = concatenated([head, EMPTY_STRING]);
     } else if (result === LOAD_EMPTY) {
       if (++this.#emptyKeys > EMPTY_LOGGED_MAX) return;
       this.#options.log("notice", `rdbLoadObject skipping empty key: ${name}`);
@@ -556,6 +587,10 @@ export class RdbLoad {
 
   /** So many bytes of the window are done with. */
   #consume(bytes: number): void {
+    const repeated = Math.min(bytes, this.#repeatedBytes);
+    this.#repeatedBytes -= repeated;
+    this.#start += repeated;
+    bytes -= repeated;
     if (this.#options.checks) {
       this.#crc = this.#core.x.crc64(
         this.#crc,
