@@ -1,6 +1,6 @@
 /** Splits byte strings of UTF-8 into words, and normalizes them. */
 
-import { fromText, lowerCase, toText } from "./byte_string.ts";
+import { type ByteString, decodeText, fromText } from "./byte_string.ts";
 
 const SEPARATORS = " \t\n\r,./(){}[]:;~!@#$%^&*-=+|'`\"<>?";
 const BACKSLASH = 0x5c;
@@ -18,25 +18,31 @@ const CLASSES = Uint8Array.from({ length: 256 }, (_, byte) => {
 });
 
 const NON_ASCII = /[\x80-\xff]/;
+/** Control characters and U+FEFF, which are invisible in a text. */
 // deno-lint-ignore no-control-regex
-const CONTROLS = /[\x00-\x1f\x7f]/g;
+const INVISIBLE = /[\x00-\x1f\x7f]|\xef\xbb\xbf/g;
+/** Well-formed UTF-8 (RFC 3629), in runs that the matcher's stack has room for. */
+const WELL_FORMED =
+  /(?:[^\x80-\xff]|[\xc2-\xdf][\x80-\xbf]|(?:\xe0[\xa0-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]|\xed[\x80-\x9f])[\x80-\xbf]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf]{2}){1,4096}/g;
 
 export function isSeparator(text: string, at: number): boolean {
   return CLASSES[text.charCodeAt(at)] === SEPARATOR;
 }
 
-/** Unicode lower case. In bytes that are not UTF-8, only ASCII letters change. */
-export function foldCase(bytes: string): string {
+/** Unicode lower case. Bytes that are not part of a character stay as they are. */
+export function foldCase(bytes: ByteString): ByteString {
   if (!NON_ASCII.test(bytes)) return bytes.toLowerCase();
-  const text = toText(bytes);
-  if (text.includes("\ufffd")) return lowerCase(bytes);
-  // The lower case of a sigma would depend on its position, which a prefix does not know.
-  return fromText(text.toLowerCase().replaceAll("ς", "σ"));
+  return bytes.replace(WELL_FORMED, foldRun);
 }
 
-/** The form in which a word is indexed: in lower case and without control characters. */
-export function normalize(word: string): string {
-  return foldCase(word.replace(CONTROLS, ""));
+function foldRun(run: ByteString): ByteString {
+  // The lower case of a sigma would depend on its position, which a prefix does not know.
+  return fromText(decodeText(run)!.toLowerCase().replaceAll("ς", "σ"));
+}
+
+/** The form in which a word is indexed: in lower case and without invisible characters. */
+export function normalize(word: ByteString): ByteString {
+  return foldCase(word.replace(INVISIBLE, ""));
 }
 
 /** A cursor over the words of a text. A backslash makes the next byte part of the word. */

@@ -9,7 +9,7 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { type PieceReader, type Pieces, u32Bytes } from "../../base/pieces.ts";
 import { omitsFirstPoint } from "../../types/json/fields.ts";
 import { VALUE_GAP } from "./options.ts";
-import type { Schema } from "../model/schema.ts";
+import type { Field, Schema } from "../model/schema.ts";
 
 /**
  * The first versions of the summary and of the engine's state that can be loaded. They are
@@ -25,6 +25,7 @@ export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
   const { on, filter, language, languageField, scoreField = "" } = schema;
   const selectors = [scoreField, ...schema.fields.map((one) => one.selector)];
   const revisions: string[] = [];
+  if (schema.fields.some(readsText)) revisions.push("text 2");
   if (filter !== undefined) revisions.push("filter 2");
   if (language === "romanian" || languageField !== undefined) {
     revisions.push("romanian 2");
@@ -36,6 +37,12 @@ export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
     revisions.push(`gap ${valueGap}`);
   }
   return revisions;
+}
+
+/** Whether the values of a field are split into words, converted to lower case or parsed as shapes. */
+function readsText(field: Field): boolean {
+  if (field.type === "TAG") return !field.isCaseSensitive || field.isSortable;
+  return field.type === "TEXT" || field.type === "GEOSHAPE";
 }
 
 /** Documents that did not fit the schema, with the last reason and key. */

@@ -150,7 +150,7 @@ const SCANNERS: readonly (readonly [string, Scanner])[] = [
   ["y", digits(0, 99)],
   ["Y", digits(0, 9999)],
   ["z", skipping(/^ *(?:Z|[+-]\d\d(?::?\d\d)?)/)],
-  ["Z", skipping(/^ *\S*/)],
+  ["Z", skipping(/^ *[^ \t-\r]*/)],
 ];
 
 /** The Unix time in seconds, or null if the start of the text does not fit the pattern. */

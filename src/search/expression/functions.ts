@@ -1,5 +1,6 @@
 /** The functions that expressions can call. */
 
+import { trimAscii } from "../../base/byte_string.ts";
 import { SearchError } from "../model/errors.ts";
 import { dateOf, dayOfYear, formatTime, parseTime } from "./dates.ts";
 import {
@@ -117,7 +118,7 @@ function timeText(args: readonly Value[], name: string): Value {
 function geoDistance(args: readonly Value[]): number {
   const radians = args
     .flatMap((arg): Value[] =>
-      typeof arg === "string" ? arg.trim().split(/[ ,]+/, 3) : [arg]
+      typeof arg === "string" ? trimAscii(arg).split(/[ ,]+/, 3) : [arg]
     )
     .map((degrees) => (toNumber(degrees) ?? NaN) * Math.PI / 180);
   if (radians.length !== 4) return NaN;

@@ -1,5 +1,6 @@
 /** The points and polygons of `GEOSHAPE` fields: their text, their boxes, and the planes in which they are compared. */
 
+import { trimAscii } from "../../base/byte_string.ts";
 import type { Relation } from "../model/query.ts";
 import type { ShapeField } from "../model/schema.ts";
 import { parseNumber } from "../text/numbers.ts";
@@ -24,12 +25,13 @@ const MARGIN = 1e-9;
 /** Products of coordinates beyond these magnitudes would overflow or underflow. */
 const [COORDINATE_MIN, COORDINATE_MAX] = [1e-100, 1e100];
 
-const POINT = /^\s*POINT\s*\(([^(),]*)\)\s*$/i;
-const POLYGON = /^\s*POLYGON\s*\(\s*\(([^]*)\)\s*\)\s*$/i;
-const BETWEEN_RINGS = /\)\s*,\s*\(/;
+const POINT = /^[ \t-\r]*POINT[ \t-\r]*\(([^(),]*)\)[ \t-\r]*$/i;
+const POLYGON =
+  /^[ \t-\r]*POLYGON[ \t-\r]*\([ \t-\r]*\(([^]*)\)[ \t-\r]*\)[ \t-\r]*$/i;
+const BETWEEN_RINGS = /\)[ \t-\r]*,[ \t-\r]*\(/;
 
 function positionOf(text: string): Position {
-  const numbers = text.trim().split(/\s+/).map(parseNumber);
+  const numbers = trimAscii(text).split(/[ \t-\r]+/).map(parseNumber);
   if (numbers.length === 2 && numbers.every(Number.isFinite)) {
     const sizes = numbers.map((one) => Math.abs(one!) || 1);
     if (sizes.some((one) => one < COORDINATE_MIN || one > COORDINATE_MAX)) {

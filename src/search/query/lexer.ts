@@ -62,7 +62,7 @@ const PATTERNS = {
   textNumber: sticky(`${TEXT_NUMBER}|${INFINITY}`),
   number: sticky(`${NUMBER}|${INFINITY}`),
   comparison: sticky(
-    String.raw`(?:[!=]=|[<>]=?)(?=\s*(?:[+-]?(?:\.?\d|\$)|${INFINITY}))`,
+    String.raw`(?:[!=]=|[<>]=?)(?=[ \t-\r]*(?:[+-]?(?:\.?\d|\$)|${INFINITY}))`,
   ),
 };
 const IS_WORD_BYTE = bytesMatching(new RegExp(WORD_BYTE));

@@ -30,7 +30,7 @@ import type {
 import { parseKnn, parseVectorRange } from "./vectors.ts";
 
 const FUZZY_DISTANCE_MAX = 3;
-const EVERYTHING = /^[\s(]*\*[\s)]*(?:=>|$)/;
+const EVERYTHING = /^[ \t-\r(]*\*[ \t-\r)]*(?:=>|$)/;
 const NO_WORDS: ReadonlySet<string> = new Set();
 
 export function parseSyntax(query: string, options: QueryOptions): QuerySyntax {

@@ -1,6 +1,6 @@
 /** Converts what a hash or a JSON document holds to the values of a field's type. */
 
-import { toBytes } from "../../base/byte_string.ts";
+import { toBytes, trimAscii } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import { validShape } from "../geometry/shape.ts";
 import { type ErrorCode, SearchError } from "../model/errors.ts";
@@ -120,16 +120,6 @@ export function numbersOf(
   );
 }
 
-/** `trim` would also remove the byte A0, which is part of many characters in UTF-8. */
-function trimmed(text: string): string {
-  const isSpace = (at: number): boolean => " \t\n\v\f\r".includes(text[at]);
-  let start = 0;
-  let end = text.length;
-  while (start < end && isSpace(start)) start++;
-  while (start < end && isSpace(end - 1)) end--;
-  return text.slice(start, end);
-}
-
 export function tagsOf(
   field: TagField,
   texts: readonly string[],
@@ -144,7 +134,7 @@ export function tagsOf(
       : [text];
     size.addItems(field, pieces.length);
     for (const piece of pieces) {
-      const tag = separator === "" ? piece : trimmed(piece);
+      const tag = separator === "" ? piece : trimAscii(piece);
       if (tag === "" && !field.indexesEmpty) continue;
       tags.push(field.isCaseSensitive ? tag : foldCase(tag));
     }

@@ -1,10 +1,15 @@
 /** Matches single words against patterns, for words that are not in an index. */
 
-import { toText } from "../../base/byte_string.ts";
+import type { ByteString } from "../../base/byte_string.ts";
 import type { TermPattern } from "../model/query.ts";
 
-function charactersOf(bytes: string): string[] {
-  return [...toText(bytes)];
+/** As in `asm/search/patterns.ts`, a character ends early if it lacks continuation bytes. */
+const CHARACTER =
+  /[\xc0-\xdf][\x80-\xbf]?|[\xe0-\xef][\x80-\xbf]{0,2}|[\xf0-\xff][\x80-\xbf]{0,3}|[^]/g;
+const WILDCARD_PART = new RegExp(String.raw`\\?(?:${CHARACTER.source})`, "g");
+
+function charactersOf(bytes: ByteString): ByteString[] {
+  return bytes.match(CHARACTER) ?? [];
 }
 
 /** Whether the Levenshtein distance of two words, in characters, is at most `distance`. */
@@ -30,7 +35,7 @@ export function isWithinDistance(
 
 /** Greedy matching, which backtracks to the last star only. */
 function matchesWildcard(wildcard: string, word: string): boolean {
-  const parts = toText(wildcard).match(/\\?./gsu) ?? [];
+  const parts = wildcard.match(WILDCARD_PART) ?? [];
   const text = charactersOf(word);
   let [part, star, resume] = [0, -1, 0];
   for (let at = 0; at < text.length;) {

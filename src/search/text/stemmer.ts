@@ -1,7 +1,11 @@
 /** Reduces words to the terms of their stems. */
 
 import { assert } from "../../base/assert.ts";
-import { fromText, toText } from "../../base/byte_string.ts";
+import {
+  type ByteString,
+  decodeText,
+  fromText,
+} from "../../base/byte_string.ts";
 import { STEM_MARK } from "../model/document.ts";
 import { ALGORITHMS } from "./snowball.ts";
 
@@ -43,10 +47,11 @@ export class Stemmer {
     return term;
   }
 
-  #stem(word: string): string {
+  #stem(word: ByteString): ByteString {
     // V8 keeps a whole document alive for a slice of it, so the stem is made of a copy.
-    const text = toText(` ${word}`.slice(1));
-    const stem = text.includes("\ufffd") ? text : this.#algorithm(text);
+    const text = decodeText(` ${word}`.slice(1));
+    if (text === undefined) return "";
+    const stem = this.#algorithm(text);
     return stem === text || stem === "" ? "" : STEM_MARK + fromText(stem);
   }
 }

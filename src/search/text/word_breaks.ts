@@ -1,6 +1,6 @@
 /** Finds the words of a text, also in a language that writes no spaces between them. */
 
-import { fromText, toText } from "../../base/byte_string.ts";
+import { decodeText, fromText, type Text } from "../../base/byte_string.ts";
 import { isSeparator, normalize, Words } from "../../base/words.ts";
 
 /** A cursor as {@link Words} is. */
@@ -47,17 +47,17 @@ class SegmentedWords implements WordCursor {
     const runs = new Words(text);
     for (let word; (word = runs.next()) !== undefined;) {
       const bytes = text.slice(runs.start, runs.end);
-      const run = NON_ASCII.test(bytes) ? toText(bytes) : undefined;
+      const run = NON_ASCII.test(bytes) ? decodeText(bytes) : undefined;
       this.start = runs.start;
       // An escape keeps a run whole.
-      if (run === undefined || /[\\\ufffd]/.test(run)) {
+      if (run === undefined || run.includes("\\")) {
         this.end = runs.end;
         yield word;
       } else yield* this.#segments(run);
     }
   }
 
-  *#segments(run: string): Generator<string> {
+  *#segments(run: Text): Generator<string> {
     segmenter ??= new Intl.Segmenter("zh", { granularity: "word" });
     for (const [piece] of run.matchAll(PIECE)) {
       for (const { segment, isWordLike } of segmenter.segment(piece)) {

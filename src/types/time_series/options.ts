@@ -1,5 +1,6 @@
 /** The `ts-*` options, most of which give a new series its defaults. */
 
+import { lowerCase } from "../../base/byte_string.ts";
 import { INT64_MAX } from "../../base/int64.ts";
 import { option, parseDouble } from "../../config/mod.ts";
 import {
@@ -57,7 +58,7 @@ function ruleText(
 
 function parseRule(text: string): PolicyRule | undefined {
   const [name, ...durations] = text.split(":");
-  const aggregator = aggregatorNamed(name.toLowerCase());
+  const aggregator = aggregatorNamed(lowerCase(name));
   const [bucketMs, retentionMs, alignMs = 0n] = durations.map(parseDuration);
   const isValid = aggregator !== undefined && durations.length <= 3 &&
     bucketMs > 0n && retentionMs >= 0n && alignMs >= 0n;
