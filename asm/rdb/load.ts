@@ -66,6 +66,7 @@ import {
 } from "./layout";
 import {
   expectDocument,
+  partsDecode,
   partsStore,
   piecesAbandon,
   piecesAreAtTrailer,
@@ -79,7 +80,7 @@ import {
   trailerStore,
 } from "./load_pieces";
 import { wholeBytesMax } from "./module_loading";
-import { isDivisible, measureReset } from "./measure";
+import { isDivisible, measureReset, takeLongModuleValue } from "./measure";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {
   problem,
@@ -147,6 +148,8 @@ let consumed: u32 = 0;
 /** Whether the host has segments of the record, and whether the value in pieces has expired. */
 let isSegmented: bool = false;
 let isSkipped: bool = false;
+/** Whether the pieces are the parts of a value that is not paged. */
+let isUnpaged: bool = false;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
 let moduleType: u64 = 0;
@@ -354,6 +357,8 @@ function readKey(type: u32): u32 {
     problemNoteAbout(PROBLEM_KEY_META, requiredClass);
     return LOAD_BAD;
   }
+  const isLong = type == RDB_MODULE_2 && takeLongModuleValue();
+  isUnpaged = false;
   if (type == RDB_MODULE_2 && !isSegmented && movesToMatrix()) return LOAD_MATRIX;
   if (problem != 0) return LOAD_BAD;
   if (type == RDB_JSON && !coldOn) expectDocument();
@@ -371,9 +376,17 @@ function readKey(type: u32): u32 {
     }
     if (problem != 0) return LOAD_BAD;
   }
-  if (!decodeValue(type)) {
+  // Otherwise the record would be held beside the value.
+  isUnpaged = isLong && !isSegmented && !isDivisible(type) && piecesOpen(type, wholeBytesMax());
+  if (isUnpaged) return LOAD_MORE;
+  if (problem != 0 || !decodeValue(type)) {
     return problem == PROBLEM_EMPTY ? LOAD_EMPTY : LOAD_BAD;
   }
+  return storeDecoded();
+}
+
+/** Gives the key the value last decoded. */
+function storeDecoded(): u32 {
   decodedTakeAux();
   if (isDropped()) {
     decodedDrop();
@@ -397,8 +410,18 @@ function readKey(type: u32): u32 {
   return takeRecounted() ? LOAD_RECOUNTED : LOAD_MORE;
 }
 
+function readUnpaged(): u32 {
+  if (!partsDecode()) return LOAD_BUSY;
+  // Storing may fetch what the key holds, which reads, too.
+  const place = inputPause();
+  const result = storeDecoded();
+  inputResume(place);
+  return result;
+}
+
 /** Adds the next piece to the value of the key. The host has its turn after each. */
 function readPiece(): u32 {
+  if (isUnpaged) return readUnpaged();
   let entry: u32 = 0;
   if (piecesAreParts()) entry = partsStore(db, name, nameLength);
   else if (piecesAreAtTrailer() && !isSkipped) entry = trailerStore(db, name, nameLength);

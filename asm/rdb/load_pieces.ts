@@ -3,7 +3,7 @@
  * the value has to fit in memory. A piece is a run of elements. It is framed as a short
  * value of the same RDB type, validated by that type's decoder, and added to a paged value.
  * A stream's nodes are read straight into it. So are the parts of its trailer, and those of a
- * module's value (module_loading.ts).
+ * module's value (module_loading.ts), which without paging are read into a whole value.
  *
  * The key exists from the first piece on, because a checkpoint keeps only pages that a key
  * owns. It gets its expiry with the last piece (load.ts).
@@ -36,7 +36,7 @@ import { readNodes, readTrailer, readTrailerStart, takeRecounted } from "../type
 import { UNEDITED_BYTES_MIN } from "../types/string/paged";
 import { typeOfModule, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
-import { decodedEntry, decodeValue } from "./decode";
+import { decodedBegin, decodedEnd, decodedEntry, decodeValue } from "./decode";
 import {
   at,
   expandedBytes,
@@ -58,6 +58,7 @@ import {
   fileLoading,
   hasParts,
   loadingClose,
+  loadingEnd,
   loadingIntoPages,
   loadingOpen,
   loadingStep,
@@ -373,6 +374,24 @@ export function piecesAreParts(): bool {
   return rdbType == RDB_MODULE_2;
 }
 
+function readParts(): void {
+  const loading = fileLoading;
+  const start = at;
+  const first = loading.index;
+  while (loadingStep(loading) && loading.text.unread == 0 && loading.index - first < PIECE_ELEMENTS);
+  endPartsAtShort(start, at != start || loading.index != first);
+}
+
+/** Reads the next parts into a value that is not paged and has no key yet. True if it is complete, and the value last decoded. */
+export function partsDecode(): bool {
+  readParts();
+  if (problem != 0 || !fileLoading.isDone) return false;
+  decodedBegin(fileLoading.tag);
+  decodedEnd(loadingEnd(fileLoading));
+  piecesClose();
+  return true;
+}
+
 /** Reads the next parts into the value of a key, and returns its entry; 0 if there is a problem. */
 export function partsStore(db: u32, key: u32, keyLength: u32): u32 {
   const loading = fileLoading;
@@ -387,10 +406,7 @@ export function partsStore(db: u32, key: u32, keyLength: u32): u32 {
     loading.value = pagedRest(loading.pages);
   }
   if (problem != 0) return 0;
-  const start = at;
-  const first = loading.index;
-  while (loadingStep(loading) && loading.text.unread == 0 && loading.index - first < PIECE_ELEMENTS);
-  endPartsAtShort(start, at != start || loading.index != first);
+  readParts();
   if (!isStored) {
     const behind = inputPause();
     entry = problem == 0 ? collectionStore(db, key, keyLength, loading.tag, ENCODING_PAGED, loading.pages) : 0;
@@ -407,6 +423,7 @@ export function piecesClose(): void {
   pieceFree();
   forgetConsumerTimes();
   textClose(text);
+  if (fileLoading.pages == 0 && fileLoading.value != 0) valueFree(fileLoading.tag, ENCODING_RAW, fileLoading.value);
   loadingClose(fileLoading);
   piecesUnread = 0;
   isStored = isInTrailer = false;

@@ -87,7 +87,7 @@ import {
   RDB_ZSET_ZIPLIST,
 } from "./layout";
 import { skipModulePart } from "./module_data";
-import { hasParts } from "./module_loading";
+import { hasParts, wholeBytesMax } from "./module_loading";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 
 const START = "?";
@@ -123,6 +123,16 @@ let expandedAtMeasured: u64 = 0;
 /** Whether a segment has been cut off the record, and whether it is the last piece of a value. */
 let isCut: bool = false;
 let isLastPiece: bool = false;
+
+/** Whether `loadIsWhole` has stopped at a module's value that is better read in parts. */
+let isLongModuleValue: bool = false;
+
+/** Returns that once. */
+export function takeLongModuleValue(): bool {
+  const isLong = isLongModuleValue;
+  isLongModuleValue = false;
+  return isLong;
+}
 
 /** Another record is measured next. */
 export function measureReset(): void {
@@ -358,7 +368,11 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
   const mayDivide = !isCut && isDivisible(rdbType);
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
-  if (rdbType == RDB_MODULE_2) return !isShort || hasLongMatrix && !isCut || mayDivide && hasParts(typeOfModule(moduleType));
+  if (rdbType == RDB_MODULE_2) {
+    if (!isShort || isCut || !hasParts(typeOfModule(moduleType))) return !isShort;
+    isLongModuleValue = wanted > <f64>wholeBytesMax() && !undoOpen;
+    return isLongModuleValue || hasLongMatrix || mayDivide;
+  }
   return !isShort || mayDivide && next > 0 && (pattern.length == 2 || next <= elementEnd(pattern) || hasTrailer(rdbType));
 }
 

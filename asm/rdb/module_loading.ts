@@ -98,7 +98,8 @@ export function loadingAdopt(loading: Loading, value: u32): bool {
 export function expectArray(loading: Loading, bytes: u32): bool {
   if (!loading.hasArrays || problem != 0) return problem == 0;
   if (expect(readLength() == MODULE_STRING) && expect(textOpen(loading.text) == <u64>bytes) && loading.pages == 0) {
-    textExpectWhole(loading.text);
+    // The window of a file moves on.
+    if (loading != fileLoading) textExpectWhole(loading.text);
   }
   if (problem != 0) loading.text.unread = 0;
   return problem == 0;
