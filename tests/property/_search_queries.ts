@@ -71,8 +71,7 @@ function textCondition(random: SeededRandom): Condition {
   const family = FAMILIES.find((each) => each.includes(word))!;
   const [head, tail] = [word.slice(0, 2), word.slice(-2)];
   const name = random.pick(["title", "body"]);
-  // As in RediSearch, one word of a document can stand for a repeated word of a phrase.
-  if (word !== other && random.chance(0.2)) {
+  if (random.chance(0.2)) {
     return {
       text: `@${name}:"${word} ${other}"`,
       holds: (fields) =>

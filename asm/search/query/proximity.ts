@@ -140,17 +140,17 @@ function followsWithin(left: Cursor, right: Cursor, spanMax: u32): bool {
   const rightWidth = <u32>right.block.positionWidth;
   let first = unpack(leftGaps, leftWidth, i++);
   let second = unpack(rightGaps, rightWidth, j++);
-  while (<u64>second - <u64>first > <u64>spanMax) {
+  while (<u64>second - <u64>first - 1 >= <u64>spanMax) {
     // Both are mostly at their ends, and one branch for that is predicted better than two.
     if (<u32>(i == leftEnd) & <u32>(j == rightEnd)) return false;
-    if (second < first ? j == rightEnd : i == leftEnd) return false;
-    if (second < first) second += unpack(rightGaps, rightWidth, j++);
+    if (second <= first ? j == rightEnd : i == leftEnd) return false;
+    if (second <= first) second += unpack(rightGaps, rightWidth, j++);
     else first += unpack(leftGaps, leftWidth, i++);
   }
   return true;
 }
 
-/** Whether one position of each run, none before that of the previous run, fits in a span. */
+/** Whether one position of each run, each after that of the previous run, fits in a span. */
 function hasOrderedSpan(scratch: u32, count: u32, spanMax: u64): bool {
   const head = runAt(scratch, 0);
   for (; head.at < head.end; head.at += 4) {
@@ -159,7 +159,7 @@ function hasOrderedSpan(scratch: u32, count: u32, spanMax: u64): bool {
     let i: u32 = 1;
     for (; i < count; i++) {
       const run = runAt(scratch, i);
-      while (load<u32>(scratch + run.at) < last) if ((run.at += 4) == run.end) return false;
+      while (load<u32>(scratch + run.at) <= last) if ((run.at += 4) == run.end) return false;
       last = load<u32>(scratch + run.at);
       if (<u64>(last - first) + (count - 1 - i) > spanMax) break;
     }

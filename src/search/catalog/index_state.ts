@@ -33,6 +33,9 @@ export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
   if (on === "JSON" && selectors.some(omitsFirstPoint)) {
     revisions.push("path 2");
   }
+  if (on === "JSON" && schema.fields.some(hasIntegers)) {
+    revisions.push("integers 2");
+  }
   if (on === "JSON" && valueGap !== VALUE_GAP) {
     revisions.push(`gap ${valueGap}`);
   }
@@ -43,6 +46,10 @@ export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
 function readsText(field: Field): boolean {
   if (field.type === "TAG") return !field.isCaseSensitive || field.isSortable;
   return field.type === "TEXT" || field.type === "GEOSHAPE";
+}
+
+function hasIntegers(field: Field): boolean {
+  return field.type === "VECTOR" && field.component.endsWith("INT8");
 }
 
 /** Documents that did not fit the schema, with the last reason and key. */

@@ -6,8 +6,8 @@ import { SearchError } from "../model/errors.ts";
 import { EXPRESSION_BYTES_MAX, TOO_LARGE } from "./limits.ts";
 import { textOf, type Value } from "./value.ts";
 
-/** `split` drops further parts. */
-const PARTS_MAX = 1024;
+/** The most parts of `split`. */
+const PARTS_MAX = 65_536;
 const CASE_BIT = 0x20;
 
 /** A part of a text. It is a copy, because a slice would keep all of the text in memory. */
@@ -49,13 +49,18 @@ export function countOccurrences(text: string, part: string): number {
 export function split(text: string, separators = ",", padding = " "): string[] {
   const [separating, trimmed] = [new Set(separators), new Set(padding)];
   const parts: string[] = [];
-  for (let at = 0; at < text.length && parts.length < PARTS_MAX; at++) {
+  for (let at = 0; at < text.length; at++) {
     let start = at;
     while (at < text.length && !separating.has(text[at])) at++;
     let end = at;
     while (start < end && trimmed.has(text[start])) start++;
     while (start < end && trimmed.has(text[end - 1])) end--;
-    if (start < end) parts.push(copyOf(text, start, end));
+    if (start < end && parts.push(copyOf(text, start, end)) > PARTS_MAX) {
+      throw new SearchError(
+        `split returns at most ${PARTS_MAX} parts`,
+        "LIMIT_OVER",
+      );
+    }
   }
   return parts;
 }

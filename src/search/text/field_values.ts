@@ -228,7 +228,6 @@ function toBfloat16(value: number): number {
   return bits + 0x7fff + (bits >>> 16 & 1) >>> 16;
 }
 
-/** As in RediSearch, integers wrap around. */
 const ENCODERS: Record<
   VectorField["component"],
   (numbers: number[]) => { buffer: ArrayBuffer }
@@ -253,8 +252,11 @@ function vectorFromArray(field: VectorField, array: FieldValue): Uint8Array {
     );
   }
   const isInteger = componentBytes(field) === 1;
+  const least = field.component === "INT8" ? -128 : 0;
   const invalid = array.findIndex((item) =>
-    typeof item !== "number" || isInteger && !Number.isInteger(item)
+    typeof item !== "number" ||
+    isInteger &&
+      !(Number.isInteger(item) && item >= least && item < least + 256)
   );
   if (invalid >= 0) {
     const reason = `Invalid vector element at index ${invalid}`;

@@ -29,7 +29,7 @@ export const vsim: CommandSpec = {
   since: "8.0.0",
   group: "vector_set",
   complexity:
-    "About O(EF log N) vector comparisons for N elements; O(N) with TRUTH",
+    "About O(EF log N) vector comparisons for N elements; O(N) with TRUTH or a selective FILTER",
   arity: -4,
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
@@ -188,6 +188,7 @@ function readFilter(
   }
 }
 
+/** Replies. With the usual effort, a filter that passes too few of the nearest elements is asked about all. */
 function search(call: Call, entry: number, options: SearchOptions): void {
   const { core, keyspace, x } = call;
   const { asked, candidates, count, filter } = options;
@@ -196,6 +197,7 @@ function search(call: Call, entry: number, options: SearchOptions): void {
   const handle = keyspace.need(
     x.vectorSearchBegin(entry, count, candidates, askedMax, isExact),
   );
+  let acceptedCount = 0;
   try {
     for (;;) {
       const state = x.vectorSearchRun(handle);
@@ -203,16 +205,23 @@ function search(call: Call, entry: number, options: SearchOptions): void {
       if (state !== SEARCH_ASK || filter === undefined) break;
       const start = x.vectorSearchTextPtr(handle) >>> 0;
       const length = x.vectorSearchTextLength(handle) >>> 0;
-      if (filter.wants(core.u8, start, length)) x.vectorSearchAccept(handle);
+      if (!filter.wants(core.u8, start, length)) continue;
+      x.vectorSearchAccept(handle);
+      acceptedCount++;
     }
-    x.vectorSearchReply(
-      handle,
-      count,
-      options.distance,
-      options.withScores ? 1 : 0,
-      options.withAttributes ? 1 : 0,
-    );
+    if (
+      filter === undefined || asked > 0 || isExact || acceptedCount >= count
+    ) {
+      return x.vectorSearchReply(
+        handle,
+        count,
+        options.distance,
+        options.withScores ? 1 : 0,
+        options.withAttributes ? 1 : 0,
+      );
+    }
   } finally {
     x.vectorSearchEnd(handle);
   }
+  search(call, entry, { ...options, isExact: true });
 }

@@ -70,7 +70,7 @@ function isNear(
   const span = Math.max(...chosen) - Math.min(...chosen);
   if (span - (lists.length - 1) > (node.slop ?? Infinity)) return false;
   return node.isInOrder
-    ? chosen.every((position, at) => at === 0 || position >= chosen[at - 1])
+    ? chosen.every((position, at) => at === 0 || position > chosen[at - 1])
     : span > 0;
 }
 
