@@ -14,6 +14,8 @@ import { Workspace } from "./workspace";
 const TERM_EFFORT: u32 = 16;
 /** A longer list's share of garbage is estimated from this many of its blocks. */
 const COUNTED_BLOCKS_MAX: u32 = 32;
+/** The terms that one call of `termsMark` visits. */
+const MARKED_TERMS_MAX: u32 = 1024;
 
 /** The length of the last text that a function here has returned. */
 let lastLength: u32 = 0;
@@ -59,8 +61,8 @@ function hasAll(segment: Segment, live: Live): bool {
   return live.count == segment.limit - 1;
 }
 
-/** The number of the documents of a live set that have a term. With garbage, it may be extrapolated. */
-export function termDocumentCount(handle: u32, liveHandle: u32, text: u32, length: u32): u32 {
+/** The number of the documents of a live set that have a term. Unless `isExact`, it may be extrapolated. */
+export function termDocumentCount(handle: u32, liveHandle: u32, text: u32, length: u32, isExact: bool): u32 {
   const segment = changetype<Segment>(handle);
   const live = changetype<Live>(liveHandle);
   const cursor = sharedCursor;
@@ -70,7 +72,8 @@ export function termDocumentCount(handle: u32, liveHandle: u32, text: u32, lengt
   cursor.open(segment, term);
   let seenCount: u32 = 0;
   let liveCount: u32 = 0;
-  for (let block: u32 = 0; block <= term.blockCount; block += term.blockCount / COUNTED_BLOCKS_MAX + 1) {
+  const stride: u32 = isExact ? 1 : term.blockCount / COUNTED_BLOCKS_MAX + 1;
+  for (let block: u32 = 0; block <= term.blockCount; block += stride) {
     cursor.load(block);
     seenCount += cursor.count;
     for (let i: u32 = 0; i < cursor.count; i++) liveCount += <u32>live.has(cursor.doc(i));
@@ -132,6 +135,31 @@ export function termScan(
     if (result == IS_NEAR && hasLiveDocument(reader, changetype<Live>(live))) return reader.text;
     if (result > 0) skipPrefix(reader, prefixLength + result);
     else reader.next();
+  }
+  return 0;
+}
+
+/**
+ * Adds the documents of the next terms with a prefix to a set, up to its limit. The input is a
+ * start as for `termScan`. Returns the address of the term at which to continue, or 0 at the end.
+ */
+export function termsMark(handle: u32, segment: u32, target: u32, startLength: u32, prefixLength: u32): u32 {
+  const reader = changetype<Workspace>(handle);
+  const marked = changetype<Live>(target);
+  const cursor = sharedCursor;
+  reader.segment = changetype<Segment>(segment);
+  reader.seek(reader.input, startLength);
+  for (let left = MARKED_TERMS_MAX; startsWith(reader, reader.input, prefixLength); reader.next()) {
+    lastLength = reader.length;
+    if (left-- == 0) return reader.text;
+    const term = reader.term(cursor.room);
+    cursor.open(reader.segment, term);
+    for (let block: u32 = 0; block <= term.blockCount; block++) {
+      cursor.load(block);
+      for (let i: u32 = 0; i < cursor.count; i++) {
+        if (cursor.doc(i) < marked.limit && !marked.has(cursor.doc(i))) marked.add(cursor.doc(i));
+      }
+    }
   }
   return 0;
 }

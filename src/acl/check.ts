@@ -214,18 +214,32 @@ export function mayUseAllKeys(
   );
 }
 
-/** Tests keys that a call finds by itself against the selectors that allow the call. */
+/** Tests a key. It passes those that match one of its patterns. */
+export interface KeyTest {
+  (key: string): boolean;
+  readonly patterns: readonly string[];
+}
+
+/** Tests keys that a call finds by itself against the selectors that allow the call, as they are now. */
 export function usableKeys(
   user: User,
   request: AclRequest,
   permissions: number,
-): (key: string) => boolean {
+): KeyTest {
   const keysOf = memoized(() => request.keys());
-  const selectors = user.selectors.filter((selector) =>
-    denialBy(selector, request, keysOf) === undefined
+  const patterns = user.selectors
+    .filter((selector) => denialBy(selector, request, keysOf) === undefined)
+    .flatMap(({ isAllKeys, keyPatterns }): readonly Pattern[] =>
+      isAllKeys
+        ? [{ text: "*", matches: () => true }]
+        : keyPatterns.filter((one) =>
+          (one.permissions & permissions) === permissions
+        )
+    );
+  return Object.assign(
+    (key: string) => patterns.some((pattern) => pattern.matches(key)),
+    { patterns: patterns.map(({ text }) => text) },
   );
-  return (key) =>
-    selectors.some((one) => one.isAllKeys || allowsKey(one, key, permissions));
 }
 
 /**

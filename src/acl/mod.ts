@@ -12,6 +12,7 @@ export {
   type ChannelUse,
   type Denial,
   findDenial,
+  type KeyTest,
   type KeyUse,
   mayUseAllKeys,
   type PrefixUse,
@@ -32,6 +33,7 @@ export { allowsAllOf, commonSelectors } from "./intersection.ts";
 export { type AclEvent, AclLog, type AclLogEntry } from "./log.ts";
 export { hashPassword } from "./password.ts";
 export { hasSpace, type Pattern, READ, WRITE } from "./pattern.ts";
+export { coversPrefix } from "./prefix.ts";
 export { rightsOf, userOfRules, userWithRights } from "./rights.ts";
 export type { Selector } from "./selector.ts";
 export { User, type UserContext } from "./user.ts";

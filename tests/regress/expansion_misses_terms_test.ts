@@ -11,7 +11,10 @@ const replied = (text) =>
 function withTexts(name: string, language: string, texts: string[], run) {
   Deno.test(name, async () => {
     await simulate(async (world) => {
-      const server = await world.start("server");
+      const server = await world.start(
+        "server",
+        "search-max-prefix-expansions 200\n",
+      );
       await server.call(
         "FT.CREATE",
         "i",

@@ -56,15 +56,17 @@ serverTest(
 );
 
 serverTest(
-  "FT.INFO shows the indexing errors of readable keys only",
+  "FT.INFO shows indexing errors only to a user who may read all keys of the index",
   async (server) => {
-    await run(server, "FT.CREATE i SCHEMA n NUMERIC");
+    await run(server, "FT.CREATE all SCHEMA n NUMERIC");
+    await run(server, "FT.CREATE own PREFIX 1 a: SCHEMA n NUMERIC");
     const user = await userWith(server, "~a:* +@read");
-    for (const key of ["a:1", "b:1"]) {
-      await run(server, `HSET ${key} n secret`);
-      const errors = String((await infoOf(user, "i"))["Index Errors"]);
-      assert.equal(errors.includes("secret"), key === "a:1");
-    }
+    await run(server, "HSET a:1 n secret");
+    await run(server, "HSET b:1 n secret");
+    const errorsOf = async (index) =>
+      String((await infoOf(user, index))["Index Errors"]);
+    assert.match(await errorsOf("own"), /secret/);
+    assert.match(await errorsOf("all"), /^indexing failures,0,[^,]*,Hidden/);
   },
 );
 

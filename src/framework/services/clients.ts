@@ -1,7 +1,7 @@
 /** Clients as commands see them: who is there, who may do what, who must wait. */
 
 import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
-import type { AclLog, Denial, User, Users } from "../../acl/mod.ts";
+import type { AclLog, Denial, KeyTest, User, Users } from "../../acl/mod.ts";
 import type { Client } from "../client.ts";
 import type { CommandEntry } from "../entries.ts";
 import type { CertificateNames } from "../../base/certificate_names.ts";
@@ -95,7 +95,7 @@ export interface AccessControl {
     client: Client,
     entry: CommandEntry,
     permissions: number,
-  ): ((key: string) => boolean) | undefined;
+  ): KeyTest | undefined;
   /** SORT: whether the client may run the command in the current frame and read any key. */
   mayReadAllKeys(client: Client, entry: CommandEntry): boolean;
   /** Removes a user and closes its connections; false if there is none of this name. */

@@ -6,6 +6,8 @@ import { SearchError } from "../model/errors.ts";
 export interface Cursor<Call> {
   readonly index: { readonly isDropped: boolean };
   readonly idleMsMax: number;
+  /** The memory that its pipeline holds. */
+  readonly heldBytes: number;
   /** The user who opened it, and who alone may read it. */
   readonly userName: string;
   /** False if that user has lost access to keys that its rows may come from. */
@@ -70,6 +72,15 @@ export class Cursors<Call> {
   delete(id: number): void {
     this.#entries.get(id)?.cursor.close();
     this.#entries.delete(id);
+  }
+
+  /** Deletes the idle cursor that holds the most memory; false if none is idle. */
+  deleteLargest(): boolean {
+    const [largest] = [...this.#entries]
+      .filter(([, { expiryMs }]) => expiryMs !== undefined)
+      .sort(([, a], [, b]) => b.cursor.heldBytes - a.cursor.heldBytes);
+    if (largest !== undefined) this.delete(largest[0]);
+    return largest !== undefined;
   }
 
   /** Deletes the cursors that have been idle too long, or whose index is gone. */

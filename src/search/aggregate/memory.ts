@@ -6,6 +6,8 @@ import { SearchError } from "../model/errors.ts";
 export const QUERY_BYTES_MAX = 256 * 1024 * 1024;
 /** The most that all queries and cursors of a server hold together. */
 const POOL_BYTES_MAX = 2 * QUERY_BYTES_MAX;
+/** Every server can spare this much, so that small queries need not ask. */
+const UNCHECKED_BYTES_MAX = 1024 * 1024;
 /** Less is not announced, so that small queries work while the heap is nearly full. */
 const RESERVATION_BYTES_MIN = 64 * 1024;
 
@@ -20,21 +22,23 @@ export function queryTooLarge(): SearchError {
 /** The place of the pool in the server's memory budget. */
 export interface PoolAccount {
   usedBytes: number;
-  readonly bytesMax: number;
 }
 
 /** The memory that the queries of a server share. */
 export class MemoryPool {
   readonly #account: PoolAccount;
   readonly #takeHeap: (bytes: number) => boolean;
+  readonly #spareBytes: () => number;
 
-  /** `takeHeap` announces an allocation, and returns whether the heap has room for it. */
+  /** `takeHeap` announces an allocation, and returns whether the heap has room for it. `spareBytes` is the most that the server can spare now. */
   constructor(
     takeHeap: (bytes: number) => boolean,
-    account: PoolAccount = { usedBytes: 0, bytesMax: Infinity },
+    account: PoolAccount = { usedBytes: 0 },
+    spareBytes: () => number = () => Infinity,
   ) {
     this.#takeHeap = takeHeap;
     this.#account = account;
+    this.#spareBytes = spareBytes;
   }
 
   get usedBytes(): number {
@@ -46,7 +50,12 @@ export class MemoryPool {
   }
 
   get bytesMax(): number {
-    return Math.min(POOL_BYTES_MAX, this.#account.bytesMax);
+    return Math.min(POOL_BYTES_MAX, this.#spareBytes());
+  }
+
+  get isExceeded(): boolean {
+    return this.usedBytes > UNCHECKED_BYTES_MAX &&
+      this.usedBytes > this.bytesMax;
   }
 
   /** Announces memory that is not held for long. Throws `SearchError` if the heap is too full. */
@@ -66,14 +75,18 @@ export class Budget {
     this.#pool = pool;
   }
 
+  get usedBytes(): number {
+    return this.#usedBytes;
+  }
+
   /** Throws `SearchError` at either limit or if the heap is full, after which the query must be closed. */
   hold(bytes: number): void {
     this.#usedBytes += bytes;
     this.#pool.usedBytes += bytes;
     if (this.#usedBytes > QUERY_BYTES_MAX) throw queryTooLarge();
-    if (this.#pool.usedBytes > this.#pool.bytesMax) {
+    if (this.#pool.isExceeded) {
       throw new SearchError(
-        `Queries and cursors together need more than ${this.#pool.bytesMax} bytes of memory`,
+        `Queries and cursors together need more than ${this.#pool.bytesMax} bytes of memory. Narrow the query, use LIMIT or WITHCURSOR, or raise maxmemory`,
         "LIMIT_OVER",
       );
     }

@@ -7,6 +7,9 @@ export const TANH_FACTOR_MAX = 10_000;
 /** The default of `search-multi-text-slop`. */
 export const VALUE_GAP = 100;
 
+/** The default of `search-max-search-results`. */
+export const SEARCH_RESULTS_MAX = 1_000_000;
+
 const SINCE = { since: "8" } as const;
 
 export const SEARCH_OPTIONS = [
@@ -33,9 +36,9 @@ export const SEARCH_OPTIONS = [
   ),
   option.number(
     "search-max-search-results",
-    1_000_000n,
+    BigInt(SEARCH_RESULTS_MAX),
     [0n, LONG_MAX],
-    "Maximum offset and count in the `LIMIT` of `FT.SEARCH`. Results beyond it are left out.",
+    "Maximum offset and count in the `LIMIT` of `FT.SEARCH`. Below the default, results beyond it are left out.",
     SINCE,
   ),
   option.number(
@@ -47,16 +50,16 @@ export const SEARCH_OPTIONS = [
   ),
   option.number(
     "search-max-prefix-expansions",
-    200n,
+    65_536n,
     [1n, LONG_MAX],
-    "Maximum number of terms that a prefix, wildcard or fuzzy term expands to.",
+    "Maximum number of terms that a prefix, wildcard or fuzzy term expands to. Below the default, further terms are left out; otherwise the query fails.",
     SINCE,
   ),
   option.number(
     "search-min-prefix",
-    2n,
+    1n,
     [1n, LONG_MAX],
-    "Minimum number of bytes in a prefix, suffix or infix query.",
+    "Minimum number of bytes in a prefix, suffix or infix query. A shorter one matches nothing.",
     SINCE,
   ),
   option.number(

@@ -1,5 +1,6 @@
 /** The deprecated commands that write and read a hash through an index. */
 
+import { upperCase } from "../../base/byte_string.ts";
 import { allOrNone } from "../../framework/all_or_none.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
@@ -177,7 +178,7 @@ function parseAdd(call: Call): Map<string, number> {
   for (let at = SCORE + 1; !places.has("fields"); at++) {
     if (at === call.argc) throw badArgument("No field list found");
     const word = call.argWord(at);
-    const name = word.toUpperCase();
+    const name = upperCase(word);
     if (![...FLAGS, ...OPTIONS, "FIELDS"].includes(name)) {
       throw badArgument(
         `Unknown keyword \`${excerpt(call.argText(at))}\` provided`,
@@ -260,7 +261,10 @@ function addHandler(call: Call): void {
     .flatMap(([name, option]) => [option, `__${name}`]);
   if (options.length > 0) {
     const search = call.services.get(Search);
-    if (!call.isReplay && search.readableKeys(call) !== undefined) {
+    if (
+      !call.isReplay &&
+      !call.services.access.mayReadAllKeys(call.client, call.entry)
+    ) {
       throw new SearchError(
         `NOPERM Only a user with access to all keys can add ${
           options.join(" ")

@@ -21,13 +21,14 @@ import {
   type Neighbor,
   VectorSearch,
 } from "../vector/mod.ts";
-import type {
-  Hit,
-  KeyVectorReader,
-  MatchOptions,
-  Scorer,
-  SearchOptions,
-  SearchResult,
+import {
+  type Hit,
+  HIT_BYTES,
+  type KeyVectorReader,
+  type MatchOptions,
+  type Scorer,
+  type SearchOptions,
+  type SearchResult,
 } from "./interfaces.ts";
 import { BOUND_COUNT } from "./layout.ts";
 import { PartFilter } from "./lenders.ts";
@@ -35,10 +36,11 @@ import { type Match, Pass, type PassOptions } from "./pass.ts";
 import type { PlanContext, PlanNode } from "./planner.ts";
 import type { View } from "./view.ts";
 
-const EXPANSIONS_DEFAULT = 200;
 /** Hits that are built between two yields. */
 const STEP_HITS = 2048;
 const LISTED_MAX = 1_000_000;
+/** The heap of an id with its score. */
+const SCORE_BYTES = 64;
 
 export class Execution implements PlanContext {
   readonly expansionsMax: number;
@@ -60,7 +62,7 @@ export class Execution implements PlanContext {
     query: Query,
     options: MatchOptions,
   ) {
-    this.expansionsMax = options.expansionsMax ?? EXPANSIONS_DEFAULT;
+    this.expansionsMax = options.expansionsMax ?? Infinity;
     this.#readVectors = readVectors;
     this.#query = query;
     this.#options = options;
@@ -86,7 +88,13 @@ export class Execution implements PlanContext {
     const accepts = this.#acceptsId();
     const pass = yield* this.#begin(node, { scorer, limit, accepts });
     if (sort !== undefined) pass.sortBy(sort.by, sort.isAscending);
-    while (!pass.step()) yield;
+    for (let heldCount = 0;; yield) {
+      const isComplete = pass.step();
+      const keptCount = Math.min(pass.matchCount, limit);
+      this.view.budget?.hold(HIT_BYTES * (keptCount - heldCount));
+      heldCount = keptCount;
+      if (isComplete) break;
+    }
     let total = pass.matchCount;
     const hits: Hit[] = [];
     for (let match, count = 1; (match = pass.pop()) !== undefined; count++) {
@@ -186,11 +194,14 @@ export class Execution implements PlanContext {
     const pass = yield* this.#begin(node, { scorer });
     for (let isComplete = false; !isComplete;) {
       isComplete = pass.step();
-      for (const { id, score } of pass.takeListed()) scores.set(id, score);
+      const listed = pass.takeListed();
+      this.view.budget?.hold(SCORE_BYTES * listed.length);
+      for (const { id, score } of listed) scores.set(id, score);
       checkMatchCount(scores.size);
       if (!isComplete) yield;
     }
     this.#end(pass);
+    this.view.budget?.release(SCORE_BYTES * scores.size);
     return scores;
   }
 
@@ -260,6 +271,7 @@ export class Execution implements PlanContext {
       ) related.delete(id);
       yield;
     }
+    view.budget?.hold(SCORE_BYTES * related.size);
     this.#ranges.set(node, [...related.keys()]);
     return this.#ranges.get(node)!;
   }
@@ -269,8 +281,14 @@ export class Execution implements PlanContext {
       const { parts, store } = this.view;
       const at = store.layout.vectorIndexOf(range.field);
       const search = this.#vectorSearch(range, Infinity, range.radius);
-      for (const { segment, firstId } of parts) {
-        yield* search.addWithin(segment.vectors[at], firstId, range.epsilon);
+      const filterOf = yield* this.#filters({ kind: "all", weight: 1 });
+      for (const [index, { segment, firstId }] of parts.entries()) {
+        yield* search.addWithin(
+          segment.vectors[at],
+          firstId,
+          range.epsilon,
+          filterOf(index),
+        );
         yield;
       }
       const { neighbors } = search;
@@ -285,12 +303,14 @@ export class Execution implements PlanContext {
     const { parts, store } = this.view;
     const at = store.layout.vectorIndexOf(knn.field);
     const search = this.#vectorSearch(knn, knn.k, Infinity);
-    const matches = root.kind === "all"
-      ? undefined
-      : yield* this.#matchesByPart(root);
+    const filterOf = yield* this.#filters(root);
     for (const [index, { segment, firstId }] of parts.entries()) {
-      const filter = matches && new PartFilter(this.view, matches, index);
-      yield* search.addNearest(segment.vectors[at], firstId, knn, filter);
+      yield* search.addNearest(
+        segment.vectors[at],
+        firstId,
+        knn,
+        filterOf(index),
+      );
       if (index + 1 < parts.length) yield;
     }
     const neighbors = search.nearest();
@@ -298,7 +318,9 @@ export class Execution implements PlanContext {
     return neighbors;
   }
 
-  *#matchesByPart(node: QueryNode): Work<DocumentSet[]> {
+  /** By the index of a part, the filter that passes the matches of a node; none if all documents do. */
+  *#filters(node: QueryNode): Work<(index: number) => PartFilter | undefined> {
+    if (node.kind === "all" && !this.view.isRestricted) return () => undefined;
     const pass = yield* this.#begin(node, { limit: 0 });
     const matches: DocumentSet[] = [];
     for (const part of this.view.parts) {
@@ -306,11 +328,14 @@ export class Execution implements PlanContext {
       yield;
     }
     this.#end(pass);
-    return matches;
+    return (index) => new PartFilter(this.view, matches, index);
   }
 
   #vectorSearch(query: VectorQuery, k: number, radius: number): VectorSearch {
     return new VectorSearch(query, k, radius, {
+      isExact: this.view.isRestricted,
+      // Each may become a hit, with its distance.
+      holdNeighbor: () => this.view.budget?.hold(HIT_BYTES + 3 * SCORE_BYTES),
       inSteps: (read) => this.view.store.pool.inSteps(read),
       ownerOf: (id) => this.view.ownerOf(id),
       vectorsOf: (id) => {

@@ -2,6 +2,7 @@
 
 import type { Field, Schema, VectorField } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
+import type { MemoryPool } from "../aggregate/memory.ts";
 import type { Segment } from "./segment.ts";
 
 /** The parts of a schema that an index needs. Without `on`, its documents are not keys. */
@@ -20,15 +21,33 @@ export const SCORERS = [
 ] as const;
 export type Scorer = typeof SCORERS[number];
 
-export interface MatchOptions {
+/** The keys that a user may read. */
+export interface ReadableKeys {
+  /** Equal only for equal sets of keys. */
+  readonly id: string;
+  /** Each of the keys starts with one of these. */
+  readonly prefixes: readonly string[];
+  has(key: string): boolean;
+}
+
+/** The conditions of work that reads an index. */
+export interface ViewOptions {
+  /** The results are those of an index with only these keys. Undefined for all, which is faster. */
+  readonly readable?: ReadableKeys | undefined;
+  /** Bounds the working memory. */
+  readonly memory?: MemoryPool | undefined;
+}
+
+export interface MatchOptions extends ViewOptions {
   /** Undefined if no scores are needed, which is faster. All scores are then 0. */
   readonly scorer: Scorer | undefined;
   /**
-   * Hides keys before they are counted or ranked. It is called for every match, so leave
-   * it out when all keys are visible. It must not change any index.
+   * Hides keys before they are counted or ranked, but not from the statistics of scores. It
+   * is called for every match, so leave it out when all keys are visible. It must not change
+   * any index.
    */
   readonly accepts?: ((key: string) => boolean) | undefined;
-  /** The most terms that one pattern matches, in byte order; 200 by default. */
+  /** The most terms that one pattern matches, in byte order; unlimited by default. */
   readonly expansionsMax?: number | undefined;
 }
 
@@ -58,6 +77,9 @@ export interface Hit extends Version {
   /** The distances to the query's vectors by name, if it has any. */
   readonly distances: Map<string, number> | undefined;
 }
+
+/** The heap of a hit with a short key. */
+export const HIT_BYTES = 128;
 
 export interface SearchResult {
   /** The number of all matches. */

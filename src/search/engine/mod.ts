@@ -23,6 +23,7 @@ import type {
   TermCount,
   TermRange,
   Version,
+  ViewOptions,
 } from "./interfaces.ts";
 import { tagNamespace } from "./layout.ts";
 import { lenderFor } from "./lenders.ts";
@@ -187,18 +188,20 @@ export class Index {
 
   /** The best matches of a query, and the number of all. */
   search(query: Query, options: SearchOptions): Work<SearchResult> {
-    return this.#withView((view) =>
-      this.#execution(view, query, options).search(options)
+    return this.#withView(
+      options,
+      (view) => this.#execution(view, query, options).search(options),
     );
   }
 
   /** All matches of a query among the documents that the index has now. */
   matches(query: Query, options: MatchOptions): Matches {
-    const view = this.#open();
+    const view = this.#open(options);
     const execution = this.#execution(view, query, options);
     const { lossCount } = view.store;
     return {
-      next: () => view.store.guard(execution.nextBatch(), lossCount),
+      next: () =>
+        view.store.guard(view.restricted(execution.nextBatch()), lossCount),
       isTruncated: () => execution.isTruncated,
       close: () => this.#close(view),
     };
@@ -210,18 +213,17 @@ export class Index {
     options: MatchOptions & { readonly scorer: Scorer },
     keys: readonly string[],
   ): Work<Map<string, ScoreParts>> {
-    return this.#withView((view) =>
+    return this.#withView(options, (view) =>
       scorePartsOf(
         this.#execution(view, query, options),
         query.root,
         options.scorer,
         keys,
-      )
-    );
+      ));
   }
 
-  #open(): View {
-    const view = new View(this.#store);
+  #open(options?: ViewOptions): View {
+    const view = new View(this.#store, options);
     this.#views.set(view, undefined);
     return view;
   }
@@ -238,10 +240,16 @@ export class Index {
     view.release();
   }
 
-  *#withView<Result>(work: (view: View) => Work<Result>): Work<Result> {
-    const view = this.#open();
+  *#withView<Result>(
+    options: ViewOptions,
+    work: (view: View) => Work<Result>,
+  ): Work<Result> {
+    const view = this.#open(options);
     try {
-      return yield* view.store.guard(work(view), view.store.lossCount);
+      return yield* view.store.guard(
+        view.restricted(work(view)),
+        view.store.lossCount,
+      );
     } finally {
       this.#close(view);
     }
@@ -271,8 +279,8 @@ export class Index {
   }
 
   /** The words of text fields that match a pattern. */
-  terms(pattern: TermPattern): Work<TermCount[]> {
-    return this.#withView(function* (view) {
+  terms(pattern: TermPattern, options: ViewOptions = {}): Work<TermCount[]> {
+    return this.#withView(options, function* (view) {
       const counts = new Map<string, number>();
       for (const { words } of view.store.layout.scopesOf(undefined)) {
         const terms = yield* matchingTerms(view, words, pattern);
@@ -290,10 +298,15 @@ export class Index {
   }
 
   /** The distinct tags of a field, in byte order. */
-  tagValues(field: TagField, range?: TermRange): Work<string[]> {
+  tagValues(
+    field: TagField,
+    range?: TermRange,
+    options: ViewOptions = {},
+  ): Work<string[]> {
     const all = { kind: "prefix", text: "" } as const;
-    return this.#withView((view) =>
-      matchingTerms(view, tagNamespace(field), all, range)
+    return this.#withView(
+      options,
+      (view) => matchingTerms(view, tagNamespace(field), all, range),
     );
   }
 

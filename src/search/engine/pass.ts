@@ -18,7 +18,12 @@ import { type Field, omits } from "../model/schema.ts";
 import type { Work } from "../../base/work.ts";
 import { DocumentSet } from "../vector/mod.ts";
 import type { Scorer } from "./interfaces.ts";
-import { type PlanContext, Planner, type PlanNode } from "./planner.ts";
+import {
+  NODE_BYTES,
+  type PlanContext,
+  Planner,
+  type PlanNode,
+} from "./planner.ts";
 import { allocated, type Store } from "./store.ts";
 import type { Part, View } from "./view.ts";
 
@@ -57,15 +62,18 @@ export class Pass {
   #isInPart = false;
   #query: number;
   #root = 0;
+  #planner: Planner | undefined;
+  readonly #budget: View["budget"];
 
   constructor(
-    { store, parts, documentCount, totalLength }: View,
+    { store, parts, documentCount, totalLength, budget }: View,
     { scorer, limit, accepts }: PassOptions,
   ) {
     this.#store = store;
     this.#scorer = scorer;
     this.#accepts = accepts;
     this.#parts = parts;
+    this.#budget = budget;
     this.#query = allocated(store.x.queryNew(
       store.handle,
       scorer === undefined ? SCORER_NONE : SCORER_NUMBERS[scorer],
@@ -78,8 +86,8 @@ export class Pass {
   }
 
   *plan(context: PlanContext, root: PlanNode): Work<void> {
-    const planner = new Planner(context, this.#query, this.#scorer);
-    this.#root = yield* planner.plan(root);
+    this.#planner = new Planner(context, this.#query, this.#scorer);
+    this.#root = yield* this.#planner.plan(root);
   }
 
   sortBy(field: Field, isAscending: boolean): void {
@@ -148,7 +156,9 @@ export class Pass {
   }
 
   close(): void {
-    if (this.#query !== 0) this.#store.x.queryFree(this.#query);
+    if (this.#query === 0) return;
+    this.#store.x.queryFree(this.#query);
+    this.#budget?.release(NODE_BYTES * (this.#planner?.nodeCount ?? 0));
     this.#query = 0;
   }
 }

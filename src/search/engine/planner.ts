@@ -34,8 +34,10 @@ import { allocated, type Store } from "./store.ts";
 import { documentCountOf, expansionOf } from "./terms.ts";
 import type { View } from "./view.ts";
 
-/** The most nodes of a query once its patterns are expanded. Each takes up to 2 KiB. */
+/** The most nodes of a query once its patterns are expanded. */
 export const PLAN_NODES_MAX = 65536;
+/** The most memory of a node. */
+export const NODE_BYTES = 2048;
 /** Nodes that are built between two yields, if there is one segment. */
 const STEP_NODES = 256;
 const SLOP_MAX = 0x7fff_ffff;
@@ -127,6 +129,11 @@ export class Planner {
     this.#scorer = scorer;
   }
 
+  /** The nodes so far, for each of which the view holds `NODE_BYTES`. */
+  get nodeCount(): number {
+    return this.#nodeCount;
+  }
+
   /** Returns the module's node. */
   *plan(node: PlanNode): Work<number> {
     if (this.#isYieldDue()) yield;
@@ -185,7 +192,9 @@ export class Planner {
   }
 
   #counted(node: number): number {
-    if (++this.#nodeCount <= PLAN_NODES_MAX) return allocated(node);
+    this.#nodeCount++;
+    this.#context.view.budget?.hold(NODE_BYTES);
+    if (this.#nodeCount <= PLAN_NODES_MAX) return allocated(node);
     throw new SearchError(
       `Query is too large: it expands to more than ${PLAN_NODES_MAX} terms and operators`,
       "LIMIT_OVER",

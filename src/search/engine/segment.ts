@@ -20,6 +20,8 @@ export class Segment {
   borrowerCount = 0;
   /** Its part of `Store.garbageBytes`. */
   garbageBytes = 0;
+  /** By the id of some keys, their documents (`subsets.ts`); the least recently used first. */
+  readonly subsets = new Map<string, number>();
   readonly #pool: Pool;
   readonly #layout: Layout;
   readonly #x: SearchCore["x"];
@@ -79,6 +81,7 @@ export class Segment {
     if (--this.#holderCount > 0) return;
     if (this.handle === 0) throw new Error("a segment was released twice");
     for (const codes of this.vectors) codes.free();
+    for (const subset of this.subsets.values()) this.#x.liveRelease(subset);
     this.#x.segmentFree(this.handle);
     this.#pool.detach(this.handle);
     this.file?.close();

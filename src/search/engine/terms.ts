@@ -11,6 +11,8 @@ import type { Part, View } from "./view.ts";
 /** The most terms that one pattern may list, and their total length. */
 const LISTED_TERMS_MAX = 1_000_000;
 export const LISTED_TERM_BYTES_MAX = 64 * 1024 * 1024;
+/** The heap of a listed term, besides its text. */
+const TERM_BYTES = 48;
 /** Matches that are collected between two yields. */
 const STEP_TERMS = 512;
 
@@ -83,7 +85,7 @@ function* termsIn(
 
 /** The terms of a namespace that match and that a document has, in byte order. */
 export function* matchingTerms(
-  { store, parts }: View,
+  { store, parts, budget }: View,
   namespace: string,
   pattern: TermPattern,
   range: TermRange = {},
@@ -100,6 +102,9 @@ export function* matchingTerms(
     const add = (term: string): void => {
       if (terms.length === countMax || term === terms.at(-1)) return;
       bytes += term.length;
+      if (terms.length >= earlier.length) {
+        budget?.hold(TERM_BYTES + term.length);
+      }
       if (
         terms.push(term) <= LISTED_TERMS_MAX && bytes <= LISTED_TERM_BYTES_MAX
       ) return;
@@ -179,9 +184,9 @@ export function* expansionOf(
   return { terms: [...nearest].slice(0, termsMax).sort(), isTruncated: true };
 }
 
-/** The number of documents with a term. It is exact up to 4,096 postings in a segment, and without garbage. */
+/** The number of documents with a term. It is exact up to 4,096 postings in a segment, without garbage, and in a restricted view. */
 export function* documentCountOf(
-  { store, parts }: View,
+  { store, parts, isRestricted }: View,
   namespace: string,
   text: string,
 ): Work<number> {
@@ -189,7 +194,13 @@ export function* documentCountOf(
   for (const { segment, live } of parts) {
     const length = store.write(namespace, text);
     const input = store.input(length);
-    count += store.x.termDocumentCount(segment.handle, live, input, length);
+    count += store.x.termDocumentCount(
+      segment.handle,
+      live,
+      input,
+      length,
+      isRestricted,
+    );
     if (store.pool.isPauseDue) yield;
   }
   return count;

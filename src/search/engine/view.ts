@@ -1,9 +1,12 @@
 /** The documents of an index at one moment. A document's *id* is its number plus the `firstId` of its part. */
 
-import type { Version } from "./interfaces.ts";
+import type { Work } from "../../base/work.ts";
+import { Budget } from "../aggregate/memory.ts";
+import type { ReadableKeys, Version, ViewOptions } from "./interfaces.ts";
 import { KEYS } from "./layout.ts";
 import type { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";
+import { readablePart } from "./subsets.ts";
 
 /** A segment, and those of its documents that were live or lenders. */
 export interface Part {
@@ -19,10 +22,19 @@ export interface Part {
 export class View {
   /** The oldest first. */
   readonly parts: Part[] = [];
-  readonly documentCount: number = 0;
-  readonly totalLength: number = 0;
+  documentCount = 0;
+  totalLength = 0;
+  /** Whether no result may depend on the documents that the live sets lack. Estimates and graphs do. */
+  readonly isRestricted: boolean;
+  /** The working memory of its users, until `release`. */
+  readonly budget: Budget | undefined;
+  /** Present until `restrict` has ended. */
+  #readable: ReadableKeys | undefined;
 
-  constructor(readonly store: Store) {
+  constructor(readonly store: Store, { readable, memory }: ViewOptions = {}) {
+    this.isRestricted = readable !== undefined;
+    this.#readable = readable;
+    this.budget = memory && new Budget(memory);
     const { x } = store;
     let firstId = 0;
     for (const segment of store.segments) {
@@ -43,8 +55,28 @@ export class View {
     }
   }
 
+  /** Work that first takes the keys that may not be read out of the view. */
+  restricted<Result>(work: Work<Result>): Work<Result> {
+    return this.#readable ? this.#restrict(this.#readable, work) : work;
+  }
+
+  *#restrict<Result>(keys: ReadableKeys, work: Work<Result>): Work<Result> {
+    const { parts, store, store: { x } } = this;
+    for (const [at, part] of parts.entries()) {
+      const live = yield* readablePart(store, part.segment, part.live, keys);
+      this.documentCount -= x.liveCount(part.live) - x.liveCount(live);
+      this.totalLength -= x.liveTotalLength(part.live) -
+        x.liveTotalLength(live);
+      x.liveRelease(part.live);
+      parts[at] = { ...part, live };
+    }
+    this.#readable = undefined;
+    return yield* work;
+  }
+
   /** It may be called again. */
   release(): void {
+    this.budget?.close();
     while (this.parts.length > 0) {
       const { segment, live, lenders } = this.parts.pop()!;
       this.store.x.liveRelease(live);

@@ -1,13 +1,14 @@
 /** Search in a running server (decision 0080). */
 
 import * as errors from "../../framework/errors.ts";
-import { type PrefixUse, READ } from "../../acl/mod.ts";
+import { coversPrefix, type PrefixUse, READ } from "../../acl/mod.ts";
 import { fromBytes, toBytes, toText } from "../../base/byte_string.ts";
 import type { ModuleData } from "../../base/rdb_names.ts";
 import { commandsOf } from "../../base/resp/commands.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { TextArguments } from "../../framework/spec.ts";
+import { queryBytesMax } from "../../framework/query_memory.ts";
 import { NOTHING } from "../../framework/translation.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
@@ -25,6 +26,7 @@ import { catalogOf, checkSize } from "../catalog/changes.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importModuleData } from "../catalog/redisearch_rdb.ts";
+import type { MatchOptions, ReadableKeys } from "../engine/mod.ts";
 import { noSuchIndex, SearchError } from "../model/errors.ts";
 import type { WordList } from "../model/word_lists.ts";
 import type { Work } from "../../base/work.ts";
@@ -51,6 +53,9 @@ import { runInSlices } from "../../server/clients/sliced_command.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { withClientErrors } from "../../base/client_error.ts";
 
+/** The options of the engine that follow from a query's client and server. */
+export type Reader = Pick<MatchOptions, "accepts" | "readable" | "memory">;
+
 /** The indexes and dictionaries of a server. All names and keys are byte strings. */
 export class Search implements CatalogKeeper {
   readonly cursors: Cursors<Call> = new Cursors();
@@ -69,6 +74,7 @@ export class Search implements CatalogKeeper {
     this.memory = new MemoryPool(
       (bytes) => server.heapRoom.take(bytes),
       server.keyspace.queries,
+      () => queryBytesMax(server),
     );
     const indexes = this.#indexes = new Indexes(server);
     this.#temporary = new TemporaryIndexes(indexes);
@@ -135,6 +141,8 @@ export class Search implements CatalogKeeper {
   /** A time slice of the cron; true while there is more. */
   work(isTimeUp: () => boolean): boolean {
     this.cursors.expire(this.#server.clock.monotonicMs());
+    // Data may have taken the memory that was free when the cursors were opened.
+    while (this.memory.isExceeded && this.cursors.deleteLargest());
     this.#temporary.work();
     return this.#indexes.work(isTimeUp);
   }
@@ -194,19 +202,28 @@ export class Search implements CatalogKeeper {
     return prefixFinder(entry, args, allowsPartial)(this.catalog);
   }
 
-  /** Tests keys against the client's ACL; undefined if it may read all. */
+  /** The keys that the client may read; undefined if those are all that the index covers. */
   readableKeys(
     { client, entry, services }: Call,
-  ): ((key: string) => boolean) | undefined {
-    return services.access.usableKeys(client, entry, READ);
+    { schema }: LiveIndex,
+  ): ReadableKeys | undefined {
+    const has = services.access.usableKeys(client, entry, READ);
+    if (has === undefined) return undefined;
+    const { patterns } = has;
+    const isCovered = (prefix: string): boolean =>
+      patterns.some((pattern) => coversPrefix(pattern, prefix));
+    if (schema.prefixes.every(isCovered)) return undefined;
+    const prefixes = patterns.map((pattern) => /^[^*?[\\]*/.exec(pattern)![0]);
+    return { id: JSON.stringify(patterns), prefixes, has };
   }
 
-  /** Tests whether the client may see a key, by ACL and slot; undefined if it may see all. */
-  keyFilter(call: Call): ((key: string) => boolean) | undefined {
-    const isReadable = this.readableKeys(call);
-    const isServed = this.#shards?.keyFilter(INDEXED_DB);
-    if (isReadable === undefined) return isServed;
-    return (key) => isReadable(key) && isServed?.(key) !== false;
+  /** The client sees the keys that it may read, in the slots that this node serves. */
+  readerOf(call: Call, index: LiveIndex): Reader {
+    return {
+      accepts: this.#shards?.keyFilter(INDEXED_DB),
+      readable: this.readableKeys(call, index),
+      memory: this.memory,
+    };
   }
 
   /**

@@ -29,6 +29,8 @@ export interface WorkOptions<Result> {
   onDone(call: Call, result: Result): void;
   /** Replies in place of the timeout error, after the work has been ended with `return`. */
   onTimeout?(call: Call): void;
+  /** The work neither waits for a backfill, nor fails for keys that the index lacks. */
+  readonly takesIndexAsIs?: true;
   /** If present, the work waits only a moment for a backfill, and this is called if that goes on. */
   readonly onUnbuilt?: (() => void) | undefined;
 }
@@ -59,7 +61,9 @@ export class WorkDriver<Result> implements SlicedWork {
     this.#options = options;
     const { timeoutMs } = options;
     this.#deadlineMs = server.clock.monotonicMs() + (timeoutMs || Infinity);
-    this.#preparation = index.isCurrent ? undefined : this.#prepare();
+    this.#preparation = index.isCurrent || options.takesIndexAsIs
+      ? undefined
+      : this.#prepare();
   }
 
   *#prepare(): Work<void> {
@@ -105,7 +109,7 @@ export class WorkDriver<Result> implements SlicedWork {
       for (;;) {
         if (this.#preparation?.next().done !== false) {
           this.#preparation = undefined;
-          checkNoFailure(this.#index);
+          if (!options.takesIndexAsIs) checkNoFailure(this.#index);
           const step = this.#work.next();
           if (step.done) return (call) => options.onDone(call, step.value);
         }

@@ -18,6 +18,10 @@ export interface Neighbor {
 
 /** The index around a search. */
 export interface VectorSource {
+  /** Whether the result must not depend on the documents that the query skips, as a traversal does. */
+  readonly isExact: boolean;
+  /** Accounts for the memory of one more neighbor. */
+  holdNeighbor(): void;
   /** The live document for which the codes of an id stand, or 0. */
   ownerOf(id: number): number;
   /** Reads a document's vectors from its key; undefined if the query must skip the document. */
@@ -87,6 +91,7 @@ export class VectorSearch {
   /** The cost of an average document, in components. */
   #documentCost = 0;
   #costSinceYield = 0;
+  #heldCount = 0;
 
   /** A search for at most `k` documents within `radius`. Either may be infinite. */
   constructor(
@@ -130,17 +135,18 @@ export class VectorSearch {
     return this.neighbors;
   }
 
-  /** Adds a segment's documents within the radius to `neighbors`. */
+  /** Adds a segment's documents within the radius to `neighbors`. Only a scan uses the filter. */
   *addWithin(
     codes: Codes,
     firstId: number,
     epsilon = codes.field.epsilon,
+    filter?: Filter,
   ): Work<void> {
     this.#enter(codes, firstId);
     const reach = this.#limit + Math.abs(this.#limit) * epsilon;
     for (let ef = 2 * SPARE_CANDIDATES;; ef *= 4) {
       if (!this.#isTraversalCheaper(ef, 1)) {
-        yield* this.#scan(undefined);
+        yield* this.#scan(filter && (yield* filter.list()));
         break;
       }
       const candidates = yield* this.#traverse(ef);
@@ -161,7 +167,8 @@ export class VectorSearch {
 
   /** Whether to search the graph rather than scan a share of the documents. */
   #isTraversalCheaper(ef: number, share: number): boolean {
-    return this.#codes.isLinked && ef <= TRAVERSAL_EF_MAX &&
+    return this.#codes.isLinked && !this.#source.isExact &&
+      ef <= TRAVERSAL_EF_MAX &&
       ef * TRAVERSAL_COST < this.#codes.count * share;
   }
 
@@ -213,7 +220,7 @@ export class VectorSearch {
   /** Takes few candidates at first, because sorting all would cost more than the scan. */
   *#scanSlice(slice: Slice): Work<void> {
     const codes = this.#codes;
-    const isCertain = codes.field.algorithm === "FLAT";
+    const isCertain = codes.field.algorithm === "FLAT" || this.#source.isExact;
     const few = Math.min(slice.length, 8 * (this.#k + SPARE_CANDIDATES));
     const rankedIds = new Set<number>();
     for (const countMax of [few, slice.length]) {
@@ -231,7 +238,8 @@ export class VectorSearch {
   #isTooFar(bound: number): boolean {
     // No distance is below 0 except with IP, so further duplicates need not be read.
     return bound > Math.fround(this.#limit) ||
-      this.#isFull && this.#limit === 0 && this.#codes.field.metric !== "IP";
+      this.#isFull && this.#limit === 0 && this.#codes.field.metric !== "IP" &&
+        !this.#source.isExact;
   }
 
   /** Measures the exact distances of those candidates that may be in the result. */
@@ -264,6 +272,9 @@ export class VectorSearch {
   #offer(id: number, distance: number): void {
     if (distance > this.#limit) return;
     const count = this.neighbors.push({ id, distance });
+    for (; this.#heldCount < count; this.#heldCount++) {
+      this.#source.holdNeighbor();
+    }
     if (!this.#isFull) checkNeighborCount(count);
     // For a large k, the limit is lowered in steps, so that sorting stays a small cost.
     if (count >= this.#k + (this.#isFull ? this.#k / 8 : 0)) this.#prune();

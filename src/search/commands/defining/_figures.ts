@@ -4,11 +4,15 @@ import type { Call } from "../../../framework/call.ts";
 import type { ObserverFailure } from "../../../framework/services.ts";
 import type { Failures } from "../../catalog/index_state.ts";
 import type { IndexStatistics } from "../../engine/mod.ts";
+import type { Query } from "../../model/query.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
 
 /** `FT.INFO` advances a backfill for this long, so that a small index is complete at once. */
 const BACKFILL_MS = 5;
+
+const EVERYTHING: Query = { root: { kind: "all", weight: 1 }, knn: undefined };
+const HIDDEN: Failures = [0, "Hidden: the user may not read all keys", "N/A"];
 
 /** Plain data, which travels as JSON. */
 export interface Figures {
@@ -18,6 +22,8 @@ export interface Figures {
     /** Keys that found no memory or could not be read, and are tried again. */
     readonly failedKeys: number;
   };
+  /** The duration of the last step of a merge, unless it is hidden. */
+  readonly lastCollectionMs?: number | undefined;
   /** The share of the backfill that is done. */
   readonly fraction: number;
   /** The reason why keys are missing. Older releases send only `failedKeys`. */
@@ -25,15 +31,16 @@ export interface Figures {
   readonly failures: readonly Failures[];
 }
 
-/** This server's figures, without the errors of keys that the user may not read. */
-export function figuresOf(call: Call, index: LiveIndex): Figures {
+/** Passes this server's figures to `onDone`. Of a user's part of an index, only the documents are counted. */
+export function withFigures(
+  call: Call,
+  index: LiveIndex,
+  onDone: (call: Call, figures: Figures) => void,
+): void {
   const { services } = call;
+  const search = services.get(Search);
   for (const _ of index.backfill(services.clock.monotonicMs() + BACKFILL_MS));
-  const { engine, indexingMs, progress } = index;
-  const isReadable = services.get(Search).readableKeys(call);
-  const failures = index.failures.map(([count, reason, key]): Failures =>
-    isReadable?.(key) === false ? [count, "N/A", "N/A"] : [count, reason, key]
-  );
+  const { engine, indexingMs, progress, failures } = index;
   const { failedKeys, fraction, failure } = progress;
   const sums = {
     ...engine.statistics(),
@@ -41,7 +48,30 @@ export function figuresOf(call: Call, index: LiveIndex): Figures {
     failedKeys,
     collectionMs: index.collected.totalMs,
   };
-  return { sums, fraction, failure, failures };
+  const readable = search.readableKeys(call, index);
+  if (readable === undefined) {
+    const lastCollectionMs = index.collected.lastMs;
+    return onDone(call, {
+      sums,
+      lastCollectionMs,
+      fraction,
+      failure,
+      failures,
+    });
+  }
+  const zeros = Object.fromEntries(Object.keys(sums).map((name) => [name, 0]));
+  const options = { readable, scorer: undefined, limit: 0 };
+  search.run(call, index, engine.search(EVERYTHING, options), {
+    timeoutMs: search.options.searchTimeout,
+    takesIndexAsIs: true,
+    onDone: (later, { total }) =>
+      onDone(later, {
+        sums: { ...sums, ...zeros, documentCount: total },
+        fraction: Math.floor(fraction),
+        failure,
+        failures: failures.map(() => HIDDEN),
+      }),
+  });
 }
 
 export function mergedFigures(parts: readonly Figures[]): Figures {
@@ -51,6 +81,7 @@ export function mergedFigures(parts: readonly Figures[]): Figures {
         [name, value],
       ) => [name, value + sums[name as keyof typeof sums]]),
     ) as unknown as Figures["sums"],
+    lastCollectionMs: total.lastCollectionMs,
     fraction: Math.min(total.fraction, fraction),
     failure: total.failure ?? failure,
     failures: total.failures.map((own, place) => {

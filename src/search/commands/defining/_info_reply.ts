@@ -148,7 +148,7 @@ function sizesOf({ sums }: Figures): Pairs {
   };
 }
 
-function collectionOf({ collected }: LiveIndex, { sums }: Figures): Pairs {
+function collectionOf({ sums, lastCollectionMs = 0 }: Figures): Pairs {
   const { collectedBytes, collectionCount, collectionMs } = sums;
   return {
     bytes_collected: new Double(collectedBytes),
@@ -157,7 +157,7 @@ function collectionOf({ collected }: LiveIndex, { sums }: Figures): Pairs {
     average_cycle_time_ms: new Double(
       collectionCount && collectionMs / collectionCount,
     ),
-    last_run_time_ms: new Double(collected.lastMs),
+    last_run_time_ms: new Double(lastCollectionMs),
     gc_numeric_trees_missed: new Double(0),
     gc_blocks_denied: new Double(0),
   };
@@ -198,7 +198,7 @@ export function replyInfo(
     percent_indexed: new Double(fraction),
     number_of_uses: index.useCount,
     cleaning: 0,
-    gc_stats: collectionOf(index, figures),
+    gc_stats: collectionOf(figures),
     cursor_stats: {
       global_idle: cursors.idleCount,
       global_total: cursors.count(),

@@ -9,7 +9,7 @@ import { SearchError } from "../../model/errors.ts";
 import type { TagField } from "../../model/schema.ts";
 import type { Work } from "../../../base/work.ts";
 import { READING } from "./_changes.ts";
-import { type Figures, figuresOf, mergedFigures } from "./_figures.ts";
+import { type Figures, mergedFigures, withFigures } from "./_figures.ts";
 import { replyInfo } from "./_info_reply.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
@@ -126,7 +126,11 @@ function askShards<Part>(
 function infoHandler(call: Call): void {
   const index = inspectedIndex(call, 1);
   if (!call.services.get(Search).spansShards) {
-    return replyInfo(call, index, figuresOf(call, index));
+    return withFigures(
+      call,
+      index,
+      (later, figures) => replyInfo(later, index, figures),
+    );
   }
   askShards<Figures>(
     call,
@@ -160,14 +164,18 @@ function tagvalsHandler(call: Call): void {
       (later, parts) => replyTags(later, [...new Set(parts.flat())].sort()),
     );
   }
-  search.run(call, index, tagsOf(index, field), {
+  search.run(call, index, tagsOf(search, index, field), {
     timeoutMs: search.options.searchTimeout,
     onDone: replyTags,
   });
 }
 
-function* tagsOf(index: LiveIndex, field: TagField): Work<string[]> {
-  return (yield* index.engine.tagValues(field)).sort();
+function* tagsOf(
+  { memory }: Search,
+  index: LiveIndex,
+  field: TagField,
+): Work<string[]> {
+  return (yield* index.engine.tagValues(field, {}, { memory })).sort();
 }
 
 function* keysOf(
@@ -189,10 +197,10 @@ function inspectHandler(call: Call): void {
   const index = inspectedIndex(call, 3);
   const onDone = ({ reply }: Call, part: unknown): void =>
     reply.text(JSON.stringify(part));
-  if (call.argIs(2, "figures")) return onDone(call, figuresOf(call, index));
+  if (call.argIs(2, "figures")) return withFigures(call, index, onDone);
   const work = call.argc > 4
-    ? tagsOf(index, tagField(call, index, 4))
-    : keysOf(index, search.keyFilter(call));
+    ? tagsOf(search, index, tagField(call, index, 4))
+    : keysOf(index, search.readerOf(call, index).accepts);
   const timeoutMs = search.options.searchTimeout;
   search.run(call, index, work, { timeoutMs, scope: call.argText(1), onDone });
 }

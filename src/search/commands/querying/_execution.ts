@@ -10,7 +10,12 @@ import { type Context, filtered, readInto } from "../../aggregate/pipeline.ts";
 import { paced, Row, type Rows, ROWS_PER_PAUSE } from "../../aggregate/rows.ts";
 import type { Load, LoadStep, Step } from "../../aggregate/steps.ts";
 import type { StoredDocument } from "../../catalog/documents.ts";
-import type { Hit, MatchOptions, SortOrder } from "../../engine/mod.ts";
+import {
+  type Hit,
+  HIT_BYTES,
+  type MatchOptions,
+  type SortOrder,
+} from "../../engine/mod.ts";
 import { toNumber, type Value, valueBytes } from "../../expression/value.ts";
 import type { Query } from "../../model/query.ts";
 import { metadataFields } from "../../model/schema.ts";
@@ -47,7 +52,7 @@ export class Execution implements Context {
     this.profiler = profiler;
     this.collectedMax = Number(search.options.searchMaxAggregateResults);
     this.#options = {
-      accepts: search.keyFilter(call),
+      ...search.readerOf(call, index),
       expansionsMax: Number(search.options.searchMaxPrefixExpansions),
     };
   }
@@ -187,8 +192,7 @@ export class Execution implements Context {
 
   *#matches(query: Query, scoring: Scoring | undefined): Rows {
     const matches = this.index.engine.matches(query, {
-      accepts: this.#options.accepts,
-      expansionsMax: this.#options.expansionsMax,
+      ...this.#options,
       scorer: scoring && engineScorerOf(scoring),
     });
     try {
@@ -216,17 +220,21 @@ export class Execution implements Context {
     limit: number,
     sort?: SortOrder,
   ): Rows {
-    const { accepts, expansionsMax } = this.#options;
     const scorer = scoring && engineScorerOf(scoring);
-    const options = { accepts, expansionsMax, scorer, limit, sort };
+    const options = { ...this.#options, scorer, limit, sort };
     const stillMatches = this.#checker(query);
     const search = this.index.engine.search(query, options);
     const { total, hits, isTruncated } = yield* search;
     if (isTruncated) this.warnings.add(TRUNCATED);
     this.total += total;
-    for (let at = 0; at < hits.length;) {
-      yield rowOf(hits[at], stillMatches);
-      if (++at % ROWS_PER_PAUSE === 0) yield;
+    try {
+      this.budget.hold(HIT_BYTES * hits.length);
+      for (let at = 0; at < hits.length;) {
+        yield rowOf(hits[at], stillMatches);
+        if (++at % ROWS_PER_PAUSE === 0) yield;
+      }
+    } finally {
+      this.budget.release(HIT_BYTES * hits.length);
     }
   }
 

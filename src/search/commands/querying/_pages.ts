@@ -83,6 +83,10 @@ export class Pages implements Cursor<Call> {
     this.#count = request.cursor?.count ?? Infinity;
   }
 
+  get heldBytes(): number {
+    return this.#execution.budget.usedBytes;
+  }
+
   isReadable({ client }: Call): boolean {
     return client.user.stillReads(
       this.#keyPatterns,

@@ -16,6 +16,7 @@ import {
   type LoadStep,
   type Step,
 } from "../../aggregate/steps.ts";
+import { SEARCH_RESULTS_MAX } from "../../catalog/options.ts";
 import { canSortBy, type SortOrder } from "../../engine/mod.ts";
 import { excerpt } from "../../expression/value.ts";
 import type { Arguments } from "../../model/arguments.ts";
@@ -119,7 +120,9 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   const max = Number(settings.searchMaxSearchResults);
   const { offset, count: wanted } = parsed.limit ??
     { offset: 0, count: Math.min(DEFAULT_COUNT, max) };
-  const count = limitedCount(offset, wanted, max);
+  const allowed = limitedCount(offset, wanted, max);
+  // Only an operator who has lowered the limit has asked for fewer results.
+  const count = max < SEARCH_RESULTS_MAX ? allowed : wanted;
   if (options.isStrict) checkEmptyPage(offset, wanted);
   if (flags.has("explainscore") && !flags.has("withscores")) {
     throw new SearchError("EXPLAINSCORE must be accompanied with WITHSCORES");

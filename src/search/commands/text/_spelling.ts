@@ -1,10 +1,11 @@
 /** Finds the words of an index, and of dictionaries, that are close to those of a query. */
 
-import type { Index, MatchOptions } from "../../engine/mod.ts";
+import type { Index } from "../../engine/mod.ts";
 import type { WordList } from "../../model/word_lists.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { QueryNode, TermNode } from "../../model/query.ts";
 import type { Work } from "../../../base/work.ts";
+import type { Reader } from "../../node/search.ts";
 import { checkPatternLength } from "../../query/operands.ts";
 import { isWithinDistance } from "../../text/patterns.ts";
 import { foldCase } from "../../../base/words.ts";
@@ -59,11 +60,11 @@ function best(suggestions: Suggestion[]): Suggestion[] {
 export function* indexedWords(
   engine: Index,
   { words, distance }: SpellCheck,
-  accepts: MatchOptions["accepts"],
+  reader: Reader,
 ): Work<IndexedWords> {
   function* count(root: QueryNode): Work<number> {
     yield;
-    const options = { scorer: undefined, limit: 0, accepts };
+    const options = { ...reader, scorer: undefined, limit: 0 };
     return (yield* engine.search({ root, knn: undefined }, options)).total;
   }
   const neighbors: (Suggestion[] | null)[] = [];
@@ -75,7 +76,10 @@ export function* indexedWords(
     const found: Suggestion[] = [];
     const { text } = word.pattern;
     for (
-      const { term } of yield* engine.terms({ kind: "fuzzy", text, distance })
+      const { term } of yield* engine.terms(
+        { kind: "fuzzy", text, distance },
+        reader,
+      )
     ) {
       const pattern = { kind: "exact", text: term } as const;
       const inFields = yield* count({ ...word, pattern });

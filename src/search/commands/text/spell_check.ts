@@ -80,7 +80,11 @@ export const ftShardSpellcheck: CommandSpec = {
   handler: withSearchErrors((call: Call) => {
     const search = call.services.get(Search);
     const { index, check, timeoutMs } = parse(call, wordsOf(call, 2));
-    const work = indexedWords(index.engine, check, search.keyFilter(call));
+    const work = indexedWords(
+      index.engine,
+      check,
+      search.readerOf(call, index),
+    );
     search.run(call, index, work, {
       timeoutMs,
       scope: call.argText(1),
@@ -145,9 +149,9 @@ function spellCheckHandler(call: Call): void {
       search.run(call, index, corrections(check, shards), options);
     });
   }
-  const accepts = search.keyFilter(call);
+  const reader = search.readerOf(call, index);
   function* work(): Work<Map<string, Suggestion[]>> {
-    const local = yield* indexedWords(index.engine, check, accepts);
+    const local = yield* indexedWords(index.engine, check, reader);
     return yield* corrections(check, [local]);
   }
   search.run(call, index, work(), options);

@@ -67,7 +67,7 @@ function parseKeyCount(call: Call): number {
   if (count > call.argc - FIRST_KEY - 2) {
     throw new ClientError(wrongArityOf(call.entry));
   }
-  checkCollected(Number(count) * SERIES_BYTES);
+  checkCollected(call.services, Number(count) * SERIES_BYTES);
   return Number(count);
 }
 
@@ -138,12 +138,15 @@ function joinRanges(call: Call, isReverse: boolean): void {
     const samples = orThrow(readRange(call, entry, own, isReverse));
     bytes += SERIES_BYTES + samples.timestamps.byteLength +
       samples.values.byteLength;
-    checkCollected(bytes);
+    checkCollected(call.services, bytes);
     columns.push(samples);
   }
   const rows = unionOf(columns, isReverse).subarray(0, options[0].count);
   const width = columns.reduce((sum, { width }) => sum + width, 0);
-  checkCollected(rows.length * width * Float64Array.BYTES_PER_ELEMENT);
+  checkCollected(
+    call.services,
+    rows.length * width * Float64Array.BYTES_PER_ELEMENT,
+  );
   writeLongReply(call, () => replyRows(call, rows, columns, width));
 }
 

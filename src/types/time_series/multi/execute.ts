@@ -47,9 +47,6 @@ export const SHARD_COMMAND = "ts._shard";
 /** The bytes that a series counts towards the limit of a query, besides its key, labels and samples. */
 const RESULT_BYTES = 256;
 
-const UNREADABLE =
-  "NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter";
-
 /** The handler of `TS.MGET`, `TS.MRANGE`, `TS.MREVRANGE` and `TS.QUERYINDEX`. */
 export function queryHandler(call: Call): void {
   const indexes = call.services.get(LabelIndexes);
@@ -63,12 +60,16 @@ export function queryHandler(call: Call): void {
       args,
       (call, replies) =>
         readInSlices(call, function* (later) {
-          yield* replyResults(later, query, yield* mergeResults(replies));
+          yield* replyResults(
+            later,
+            query,
+            yield* mergeResults(later.services, replies),
+          );
         }),
     );
   }
   indexes.find(call, query.filter, undefined, function* (call, matches) {
-    const found = yield* visible(call, name, query, matches);
+    const found = yield* visible(call, name, matches);
     if (query.kind === "keys") yield* replyKeys(call, found);
     else if (query.kind === "range" && needsCopies(query)) {
       yield* collect(
@@ -95,7 +96,7 @@ export function shardHandler(call: Call): void {
   const name = call.argWord(2);
   const query = parseQuery(call, name, 3);
   indexes.find(call, query.filter, call.argText(1), function* (call, matches) {
-    const found = yield* visible(call, name, query, matches);
+    const found = yield* visible(call, name, matches);
     yield* collect(
       call,
       query,
@@ -105,20 +106,17 @@ export function shardHandler(call: Call): void {
   });
 }
 
-/** Leaves out expired keys, and checks the client's permissions. Like `KEYS`, listing names needs none. */
+/** Leaves out the series that have expired, and those that the client may not read. */
 function* visible(
   call: Call,
   name: string,
-  query: Query,
   matches: readonly IndexedSeries[],
 ): Work<IndexedSeries[]> {
-  const found = yield* unexpired(call, matches);
-  if (query.kind === "keys") return found;
   const isReadable = readableKeys(call, name);
-  if (isReadable === undefined) return found;
-  const readable = yield* filtered(found, ({ key }) => isReadable(key));
-  if (readable.length < found.length) throw new ClientError(UNREADABLE);
-  return found;
+  const readable = isReadable === undefined
+    ? matches
+    : yield* filtered(matches, ({ key }) => isReadable(key));
+  return yield* unexpired(call, readable);
 }
 
 /** The labels of a series, or none if the query does not use them. */
@@ -221,7 +219,7 @@ function* collect(
       if (result === undefined) continue;
       const bytes = bytesOf(result);
       queries.usedBytes += bytes;
-      checkCollected(heldBytes += bytes);
+      checkCollected(call.services, heldBytes += bytes, queries.usedBytes);
       results.push(result);
     }
     yield* use(results) ?? [];

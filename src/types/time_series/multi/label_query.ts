@@ -116,7 +116,7 @@ function findTexts(
           ? value
           : undefined;
         if (text === undefined || texts.has(text)) continue;
-        checkCollected(bytes += TEXT_BYTES + text.length);
+        checkCollected(call.services, bytes += TEXT_BYTES + text.length);
         texts.add(text);
       }
     }
@@ -143,6 +143,7 @@ function queryHandler(call: Call): void {
         JSON.parse(fromBytes(reply))
       );
       checkCollected(
+        call.services,
         texts.reduce((sum, { length }) => sum + TEXT_BYTES + length, 0),
       );
       readInSlices(call, (later) => replyTexts(later, new Set(texts)));

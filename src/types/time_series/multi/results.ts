@@ -9,6 +9,8 @@ import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { ClientError } from "../../../base/client_error.ts";
 import { sorted, type Work } from "../../../base/work.ts";
+import { queryBytesMax } from "../../../framework/query_memory.ts";
+import type { Services } from "../../../framework/services.ts";
 import type { Samples } from "../samples.ts";
 import type { Label } from "../label.ts";
 import { byKey } from "./finder.ts";
@@ -37,13 +39,21 @@ export const NO_SAMPLES: Samples = {
   width: 1,
 };
 
-/** Throws `ClientError` if a query may not hold so many bytes. */
-export function checkCollected(bytes: number): void {
-  if (bytes <= COLLECTED_BYTES_MAX) return;
+/** Throws `ClientError` if a query may not hold so many bytes, or all queries `sharedBytes`. */
+export function checkCollected(
+  services: Services,
+  bytes: number,
+  sharedBytes = bytes,
+): void {
+  const spareBytes = queryBytesMax(services);
+  if (bytes <= COLLECTED_BYTES_MAX && sharedBytes <= spareBytes) return;
+  const problem = bytes > COLLECTED_BYTES_MAX
+    ? `the query reads more than ${COLLECTED_BYTES_MAX >> 20} MB`
+    : `queries read more than the ${
+      Math.floor(spareBytes / 2 ** 20)
+    } MB that maxmemory leaves them`;
   throw new ClientError(
-    `ERR TSDB: the query reads more than ${
-      COLLECTED_BYTES_MAX >> 20
-    } MB; narrow its range or filter, or use AGGREGATION`,
+    `ERR TSDB: ${problem}; narrow the range or filter, or use AGGREGATION`,
   );
 }
 
@@ -91,9 +101,13 @@ function decodeResults(reply: Uint8Array): SeriesResult[] {
 
 /** The results of all shards, ordered by key. Throws `ClientError`. */
 export function* mergeResults(
+  services: Services,
   replies: readonly Uint8Array[],
 ): Work<SeriesResult[]> {
-  checkCollected(replies.reduce((sum, { length }) => sum + length, 0));
+  checkCollected(
+    services,
+    replies.reduce((sum, { length }) => sum + length, 0),
+  );
   const all = yield* sorted(replies.flatMap(decodeResults), byKey);
   // A key that MIGRATE moves during the query can be in two replies.
   return all.filter(({ key }, at) => at === 0 || key !== all[at - 1].key);

@@ -107,7 +107,7 @@ Deno.test("queries work without forwarding and obey ACLs, but not in a script", 
     const user = await nodes[0].connect();
     await run(user, "AUTH u any");
     assert.deepEqual(await keysOf(user, "i"), ["a"]);
-    assert.equal((await infoOf(user, "i")).num_docs, 2);
+    assert.equal((await infoOf(user, "i")).num_docs, 1);
     await refuses(user, "FT.DROPINDEX i DD", /^NOPERM/);
     assert.deepEqual(await keysOf(nodes[0], "i"), ["a", "b"]);
     await refuses(

@@ -25,9 +25,18 @@ import {
   textOf,
 } from "./_documents.ts";
 
-function search(index: Index, root: QueryNode, limit = 1000) {
+function search(
+  index: Index,
+  root: QueryNode,
+  limit = 1000,
+  expansionsMax?: number,
+) {
   return finish(
-    index.search({ root, knn: undefined }, { scorer: "BM25STD", limit }),
+    index.search({ root, knn: undefined }, {
+      scorer: "BM25STD",
+      limit,
+      expansionsMax,
+    }),
   );
 }
 
@@ -52,10 +61,11 @@ coreTest(
     for (let i = 1000; i < 1210; i++) {
       index.put(`k${i}`, documentOf({ texts: [textOf(body, [`w${i}`])] }));
     }
-    assert.equal(keysOf(index, termOf("w", "prefix")).at(-1), "k1199");
-    assert.equal(search(index, termOf("w", "prefix")).isTruncated, true);
+    const expand = () => search(index, termOf("w", "prefix"), 1000, 200);
+    assert.equal(expand().hits.map(({ key }) => key).sort().at(-1), "k1199");
+    assert.equal(expand().isTruncated, true);
     for (let i = 1000; i < 1010; i++) index.remove(`k${i}`);
-    const { total, isTruncated } = search(index, termOf("w", "prefix"));
+    const { total, isTruncated } = expand();
     assert.deepEqual([total, isTruncated], [200, false]);
   },
 );

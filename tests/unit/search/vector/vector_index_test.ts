@@ -312,6 +312,8 @@ Deno.test("a range stops with an error after a million documents", () => {
   for (let doc = 1; doc < 1_000_100; doc++) codes.put(doc, range.vector);
   let readCount = 0;
   const search = new VectorSearch(range, Infinity, 1, {
+    isExact: false,
+    holdNeighbor: () => {},
     ownerOf: (id) => id + 1,
     vectorsOf: () => (readCount++, [range.vector]),
     inSteps: (read) => poolOf(vectors.core).inSteps(read),

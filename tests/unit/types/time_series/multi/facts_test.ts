@@ -401,23 +401,20 @@ checkQueries("RESP3 has maps by key", 3, [
   ],
 ]);
 
-checkQueries("a query that matches an unreadable key is refused", 2, [
+checkQueries("a query leaves out the series that the user may not read", 2, [
   ["ACL setuser u on nopass +@all ~a ~c", "+OK"],
   ["AUTH u x", "+OK"],
-  ["TS.QUERYINDEX x=y", "*3 a b d"],
-  [
-    "TS.MGET filter x=y",
-    "-NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter",
-  ],
+  ["TS.QUERYINDEX x=y", "*1 a"],
+  ["TS.MGET filter x=y", "*1 *3 a *0 *2 :11 +4"],
   ["TS.MGET filter x=z", "*1 *3 c *0 *0"],
   [
     "TS.MRANGE - + filter x=y",
-    "-NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter",
+    "*1 *3 a *0 *3 *2 :1 +1.5 *2 :2 +3 *2 :11 +4",
   ],
   ["TS.MRANGE - + filter x=z", "*1 *3 c *0 *0"],
   [
     "TS.MRANGE - + filter x=y groupby g reduce max",
-    "-NOPERM TSDB: current user doesn't have read permission to one or more keys that match the specified filter",
+    "*1 *3 g=A *0 *3 *2 :1 +1.5 *2 :2 +3 *2 :11 +4",
   ],
   [
     "TS.MRANGE - + filter x=y t=2",
