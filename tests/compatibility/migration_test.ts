@@ -46,7 +46,6 @@ async function stateOf(server) {
   for (const name of await server.call("FT._LIST")) {
     found.push(await server.call("FT.SEARCH", name, "two @f:[1 1]"));
   }
-  assert.doesNotMatch(server.log.join("\n"), /rebuilding/);
   return { digest: await server.call("DEBUG", "DIGEST"), found };
 }
 
@@ -57,7 +56,7 @@ for (
     "dc183fd2",
   ])
 ) {
-  Deno.test(`power cuts while the store of ${release} is converted lose no key and rebuild no index`, () =>
+  Deno.test(`power cuts while the store of ${release} is converted lose no key and no document`, () =>
     simulate(async (world) => {
       const server = await world.start("server", CONFIG);
       installStore(server, release);
@@ -82,5 +81,11 @@ for (
         assert.deepEqual(await stateOf(server), expected, `${operations}`);
       }
       assert(cutCount > 20, `${cutCount} cuts`);
+      // Indexes of text are rebuilt by today's rules, but only once.
+      server.cutPower();
+      server.log.length = 0;
+      await server.start();
+      assert.deepEqual(await stateOf(server), expected);
+      assert.doesNotMatch(server.log.join("\n"), /rebuilding/);
     }));
 }
