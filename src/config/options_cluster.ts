@@ -36,9 +36,9 @@ export const SHARED_CLUSTER_OPTIONS = [
   ),
   number(
     "cluster-direct-port-offset",
-    0n,
+    5000n,
     [0n, 32767n],
-    "With `cluster-forward`, open direct ports this far above `port` and `tls-port` (below, if that would exceed 65535) and advertise them to cluster-aware clients. On a direct port, a node answers only for its own shard. 0 disables them.",
+    "With `cluster-forward`, open direct ports this far above `port` and `tls-port` (below, if that would exceed 65535) and advertise them to cluster-aware clients. On a direct port, a node answers only for its own shard. With 0 there are none, and with several shards such clients count and scan every key once per master.",
     { since: "aikv" },
   ),
 ] as const;

@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { assertNoAlarm } from "./consistency.ts";
+import { DIRECT_PORT_OFFSET } from "./ports.ts";
 import type { RespClient } from "./resp_client.ts";
 import { aikvBinary, sleep, startServer, type TestServer } from "./server.ts";
 
@@ -137,7 +138,9 @@ export class TestCluster implements AsyncDisposable {
     const [, , [, port]] = rows.find(([first, last]) =>
       first <= slot && slot <= last
     )!;
-    return this.nodes.find((node) => node.port === port)!;
+    return this.nodes.find((node) =>
+      [port, port - DIRECT_PORT_OFFSET].includes(node.port)
+    )!;
   }
 
   /** Stops a node that has left the cluster. */

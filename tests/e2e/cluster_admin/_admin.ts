@@ -3,6 +3,7 @@
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../../_support/cluster.ts";
 import { testScale } from "../../_support/mod.ts";
+import { DIRECT_PORT_OFFSET } from "../../_support/ports.ts";
 import { encodeCommands, RespClient } from "../../_support/resp_client.ts";
 import {
   repositoryRoot,
@@ -125,7 +126,8 @@ export async function until(
 export async function layoutOf(node: { port: number }): Promise<number[][]> {
   const lines = (await call(node, "CLUSTER", "NODES")).trim().split("\n")
     .map((line) => line.split(" "));
-  const portOf = (line: string[]) => Number(/:(\d+)@/.exec(line[1])![1]);
+  const portOf = (line: string[]) =>
+    Number(/:(\d+)@/.exec(line[1])![1]) - DIRECT_PORT_OFFSET;
   return lines.filter((line) => line[3] === "-").map((master) => [
     master.slice(8).reduce((sum, range) => {
       const [first, last = first] = range.split("-").map(Number);
