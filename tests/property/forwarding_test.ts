@@ -100,8 +100,6 @@ class Commands {
       // A rule needs keys of one slot (tests/unit/types/time_series/multi/cluster_test.ts).
       if (words[0] === "TS.CREATERULE" && words[1] !== words[2]) continue;
       if (this.areMovedAtOnce && DELETING.test(text)) continue;
-      // The payload that MIGRATE sends does not carry a blessing.
-      if (!this.areMovedAtOnce && words[0] === "BLESS") continue;
       return words.map((word) =>
         word === "*" && words[0] === "XADD"
           ? `${++this.#ids}-0`

@@ -11,7 +11,7 @@ import {
   OPTIONAL,
   token,
 } from "../../framework/spec.ts";
-import { typeOfEntry } from "../../types/derived.ts";
+import { breaksLink, typeOfEntry } from "../../types/derived.ts";
 import {
   databasesAfter,
   databasesAt,
@@ -173,6 +173,11 @@ function moveHandler(call: Call): void {
   if (source === 0 || old !== 0 && !replaces) {
     call.reply.integer(0);
     return;
+  }
+  if (breaksLink(call, source)) {
+    return call.reply.error(
+      "ERR The key has a compaction rule, which cannot span databases; delete the rule first",
+    );
   }
   const oldType = keyspace.typeOf(old);
   keyspace.need(call.x.moveEntry(call.db, source, toDb, keyPtr, keyLength));

@@ -1,6 +1,6 @@
 /** Giving a key another name. */
 
-import { typeOfEntry } from "../../types/derived.ts";
+import { breaksLink, typeOfEntry } from "../../types/derived.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
@@ -53,6 +53,15 @@ function renameGeneric(call: Call, nx: boolean): boolean | undefined {
   if (isSame) return !nx;
   const replaced = call.lookupWrite(2);
   if (replaced !== 0 && nx) return false;
+  const changesSlot = call.services.cluster !== undefined &&
+    x.keySlot(newPtr, newLength) !==
+      x.keySlot(call.argPtr(1), call.argLength(1));
+  if (changesSlot && breaksLink(call, source)) {
+    call.reply.error(
+      "CROSSSLOT The key has a compaction rule, so its new name must hash to the same slot",
+    );
+    return undefined;
+  }
   const old = call.keyspace.typeOf(replaced);
   const moveInCore = (): number =>
     x.moveEntry(db, source, db, newPtr, newLength);

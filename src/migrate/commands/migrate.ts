@@ -16,6 +16,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { breaksLink } from "../../types/derived.ts";
 import { Migrations } from "../node/migrations.ts";
 
 /** `MIGRATE` */
@@ -91,6 +92,9 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** Arguments of a call in JavaScript are limited. */
 const KEYS_A_DEL_MAX = 10_000;
 
+const LINKED =
+  "ERR A key has a compaction rule; name all its series in one MIGRATE (with redis-cli, raise --cluster-pipeline), or delete the rule first";
+
 /** How many arguments follow an option. */
 const VALUES_OF_OPTION: ReadonlyMap<string, number> = new Map([
   ["copy", 0],
@@ -135,12 +139,21 @@ function migrateHandler(call: Call): void {
   if (timeoutMs === undefined) return;
   const db = call.needInteger(DATABASE);
   if (db === undefined) return;
-  const keys = options.keys.filter((index) => call.lookupRead(index) !== 0);
+  const { isCopy } = options;
+  const named = new Set(options.keys.map((index) => call.argText(index)));
+  const keys: string[] = [];
+  for (const index of options.keys) {
+    const entry = call.lookupRead(index);
+    if (entry === 0) continue;
+    if (!isCopy && breaksLink(call, entry, named)) {
+      return call.reply.error(LINKED);
+    }
+    keys.push(call.argText(index));
+  }
   if (keys.length === 0) {
     call.reply.simple("NOKEY");
     return;
   }
-  const { isCopy } = options;
   call.services.get(Migrations).ship(call, {
     ...options,
     host: call.argPrinted(1),
@@ -150,7 +163,7 @@ function migrateHandler(call: Call): void {
     timeoutMs: timeoutMs <= 0n
       ? TIMEOUT_MS_DEFAULT
       : Math.min(Number(timeoutMs), TIMEOUT_MS_MAX),
-    keys: keys.map((index) => call.argText(index)),
+    keys,
   }, (later, delivery) => {
     if (!isCopy) removeDelivered(later, delivery.keys);
     if (delivery.problem === undefined) later.reply.ok();

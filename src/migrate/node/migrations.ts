@@ -309,6 +309,31 @@ export class Migrations {
     }
     await confirmSent();
     progress.problem ??= problem;
+    await this.#bless(client, load.db, progress);
+  }
+
+  /** Protects the delivered keys that are protected here, because a payload lacks that flag. */
+  async #bless(
+    client: RespClient,
+    db: number,
+    progress: Progress,
+  ): Promise<void> {
+    const { config, core } = this.#server;
+    for (const key of progress.keys) {
+      const ptr = core.putText(key);
+      if (ptr === 0 || core.x.isBlessed(db, ptr, key.length) === 0) continue;
+      const isAsking = config.values.clusterEnabled;
+      if (isAsking) await client.send("ASKING");
+      await client.send("BLESS", "SET", key, "NO-EVICT");
+      await client.flush();
+      if (isAsking) await client.receive();
+      const reply = await client.receive();
+      // Such a server has no protection to lose.
+      const isUnknown = reply instanceof RespError &&
+        reply.text.startsWith("ERR unknown command");
+      if (isUnknown) return;
+      confirm(reply, progress);
+    }
   }
 
   /** A key as RESTORE takes it; undefined if it has gone, or an error text. */

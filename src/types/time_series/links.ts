@@ -1,6 +1,6 @@
 /**
  * The links between a series and its compactions. Both ends name each other by key, and a
- * link counts only while they agree. Deleting, expiring or moving a key therefore breaks its
+ * link counts only while they agree. Deleting or expiring a key therefore breaks its
  * links without any work, and restoring it under the same name mends them.
  */
 
@@ -81,6 +81,16 @@ export function sourceOf(call: Call, entry: number): Link | undefined {
   const rule = rulesOf(x, other)
     .find((rule) => names(call, x.tsRuleDestination(rule), entry));
   return rule === undefined ? undefined : { rule, other };
+}
+
+/** The keys at the other ends of a series' intact links. */
+export function linkedSeries(call: Call, entry: number): string[] {
+  const { core, x } = call;
+  const source = sourceOf(call, entry);
+  return [...source ? [source] : [], ...destinationsOf(call, entry)]
+    .filter(isIntact).map(({ other }) =>
+      core.text(x.entryKey(other), x.entryKeyLength(other))
+    );
 }
 
 /** Sends a keyspace event for an entry's key. */

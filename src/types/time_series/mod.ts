@@ -10,7 +10,7 @@ import { tsNrange, tsNrevrange } from "./commands/joined_range.ts";
 import { tsGet, tsRange, tsRevrange } from "./commands/read.ts";
 import { tsCreaterule, tsDeleterule } from "./commands/rules.ts";
 import { tsRead } from "./commands/tail.ts";
-import { copySeries, renameSeries } from "./links.ts";
+import { copySeries, linkedSeries, renameSeries } from "./links.ts";
 import { MULTI_COMMANDS } from "./multi/commands.ts";
 import { tsQuerylabels, tsShardLabels } from "./multi/label_query.ts";
 import { TIME_SERIES_OPTIONS } from "./options.ts";
@@ -48,4 +48,5 @@ export const TIME_SERIES: DataType = {
   options: TIME_SERIES_OPTIONS,
   copy: copySeries,
   rename: renameSeries,
+  linkedKeys: linkedSeries,
 };

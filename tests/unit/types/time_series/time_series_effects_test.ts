@@ -91,7 +91,6 @@ Deno.test("a rule follows RENAME of either key, and ends with either key", async
     [["COPY s s2", "DEL s", "RENAME s2 s"], "s", "d", false],
     [["COPY d d2", "RENAME d2 d"], "s", "d", false],
     [["RENAME s d"], "d", "d", false],
-    [["MOVE d 1", "TS.CREATE d"], "s", "d", false],
   ];
   for (const [commands, source, destination, isLinked] of cases) {
     const server = await linked();

@@ -152,7 +152,7 @@ Deno.test("TS.MADD over several shards writes the compactions", () =>
     await refuses(client, "TS.MADD {a}raw 31 1 {b}raw 32", /wrong number/);
   }));
 
-Deno.test("a compaction rule cannot span slots, and ends with a RENAME to another", () =>
+Deno.test("a compaction rule cannot span slots, even by RENAME", () =>
   simulate(async (world) => {
     const [node] = await startCluster(world, 2, SETTINGS);
     // The slot of c is in the shard of b, and that of a is not.
@@ -171,6 +171,6 @@ Deno.test("a compaction rule cannot span slots, and ends with a RENAME to anothe
     await run(node, "TS.CREATERULE b {b}sum AGGREGATION sum 10");
     await run(node, "RENAME b {b}raw");
     assert.deepEqual(await rulesOf("{b}raw"), [["{b}sum", 10, "SUM", 0]]);
-    await run(node, "RENAME {b}raw {a}raw");
-    assert.deepEqual(await rulesOf("{a}raw"), []);
+    await refuses(node, "RENAME {b}raw {a}raw", /^CROSSSLOT/);
+    assert.deepEqual(await rulesOf("{b}raw"), [["{b}sum", 10, "SUM", 0]]);
   }));
