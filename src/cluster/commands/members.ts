@@ -18,6 +18,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { changeHandler, inCluster } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 import type { ChangeSpec } from "../node/queued_requests.ts";
@@ -245,8 +246,23 @@ function failoverHandler(call: Call, cluster: ClusterNode): void {
       "ERR You should send CLUSTER FAILOVER to a replica",
     );
   }
-  cluster.shard.failOver(mode);
-  call.reply.ok();
+  const { shard } = cluster;
+  // As in Redis, a handover is acknowledged at once, but only if nothing speaks against it.
+  if (shard.mayTakeHandover && (mode === undefined || !call.canBlock)) {
+    shard.failOver(mode);
+    return call.reply.ok();
+  }
+  if (!call.canBlock) {
+    return call.reply.error(
+      "ERR This failover may fail, so it is not allowed in a transaction or script",
+    );
+  }
+  UnfinishedCommand.replyAfter(call, async () => {
+    shard.failOver(mode);
+    const aborted = await shard.failoverOutcome(mode);
+    const text = [aborted, shard.problem].filter(Boolean).join(". ");
+    return ({ reply }) => aborted ? reply.error(`ERR ${text}`) : reply.ok();
+  });
 }
 
 function readEpoch(call: Call): ClusterRequest | string {

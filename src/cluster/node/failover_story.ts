@@ -39,6 +39,11 @@ const ABSENCES = {
     "the running nodes may lack acknowledged writes, and the nodes that could have them",
 } as const;
 
+/** Why a failover that was asked for has not happened. */
+export function abortedText(reason: GiveUpReason): string {
+  return `Failover aborted: ${reason}${ADVICE[reason] ?? ""}`;
+}
+
 /** See the top of the file. */
 export class FailoverStory {
   readonly #clock: Pick<Clock, "monotonicMs">;
@@ -85,9 +90,7 @@ export class FailoverStory {
           }`,
         );
       case "failover-given-up":
-        return this.#log.notice(
-          `Failover aborted: ${note.reason}${ADVICE[note.reason] ?? ""}`,
-        );
+        return this.#log.notice(abortedText(note.reason));
       case "removes":
         return this.#log.warning(
           `Removing node ${note.node} from the in-sync set: ${

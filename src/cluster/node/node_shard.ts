@@ -11,6 +11,7 @@ import { LocalPauses } from "../election/local_pauses.ts";
 import type { ShardMessage } from "../election/messages.ts";
 import {
   foundingState,
+  isListed,
   parseRecord,
   type RecordMemory,
   recordText,
@@ -37,6 +38,7 @@ import { Storage } from "../../persistence/node/storage.ts";
 import { Replication } from "../../replication/node/replication.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
+import { abortedText } from "./failover_story.ts";
 
 /** Events of {@linkcode NodeShard}. */
 export interface ShardEvents {
@@ -110,6 +112,8 @@ export class NodeShard {
   #isEmptying = false;
   /** Called when the node is where the cluster's document has it. */
   #onSettled: (() => void)[] = [];
+  /** Called when the leadership may have changed, and with the reason when a failover is aborted. */
+  readonly #failoverChecks = new Set<(aborted?: string) => void>();
 
   constructor(
     server: Server,
@@ -362,12 +366,50 @@ export class NodeShard {
     this.failOver(undefined);
   }
 
+  /** Whether this node knows of nothing that would keep its master from handing over to it. */
+  get mayTakeHandover(): boolean {
+    const place = this.#place;
+    if (place === undefined || this.#memory === undefined) return false;
+    const { damage, hasDiskError, isStopping } = this.#settings(place);
+    return isListed(this.#memory.record.inSync, place.runner.copy) &&
+      !damage && !hasDiskError && !isStopping &&
+      this.#health.storeState === "available" &&
+      this.#replication.master?.state === "connected";
+  }
+
   /** CLUSTER FAILOVER */
   failOver(mode: "force" | "takeover" | undefined): void {
     this.#place?.runner.tell({
       kind: "failover",
       mode: mode ?? "hand-over",
-      timeoutMs: FAILOVER_MS_MAX,
+      timeoutMs: this.#failoverMsMax(mode),
+    });
+  }
+
+  #failoverMsMax(mode: "force" | "takeover" | undefined): number {
+    const failoverMs = this.#memory?.record.failoverMs ?? 0;
+    // The master has T to comply, and the last promise to it lasts as long.
+    return Math.max(FAILOVER_MS_MAX, mode === undefined ? 0 : 3 * failoverMs);
+  }
+
+  /** Follows `failOver`. Resolves when the leadership has changed, or to the reason why not. */
+  failoverOutcome(mode?: "force" | "takeover"): Promise<string | undefined> {
+    const { leadingEpoch: before } = this;
+    return new Promise((resolve) => {
+      const check = (aborted?: string): void => {
+        const { leadingEpoch: epoch } = this;
+        // A leader in doubt steps down before it takes over.
+        const isDone = epoch !== before && (epoch !== undefined || !mode);
+        if (!isDone && aborted === undefined) return;
+        clearTimeout(timer);
+        this.#failoverChecks.delete(check);
+        resolve(isDone ? undefined : aborted);
+      };
+      const timer = setTimeout(
+        () => check(abortedText("timeout")),
+        this.#failoverMsMax(mode),
+      );
+      this.#failoverChecks.add(check);
     });
   }
 
@@ -396,6 +438,9 @@ export class NodeShard {
       log: server.log.cluster,
       onFailover: (milliseconds) =>
         server.trace.tracer?.noteWork("failover", milliseconds, undefined),
+      onFailoverAborted: (text) => {
+        for (const check of this.#failoverChecks) check(text);
+      },
       shard,
       settings: this.#settings({ shard, others, isLeaving: false }),
       run: `${server.lifecycle.runId}/${++this.#placeCount}`,
@@ -426,6 +471,7 @@ export class NodeShard {
         this.#events.onLead();
         this.#update();
         this.#settle();
+        for (const check of this.#failoverChecks) check();
       },
       onAuthoritative: () => {
         this.setInconsistent(false);

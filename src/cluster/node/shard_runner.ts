@@ -35,7 +35,7 @@ import { shardKey } from "../topology/store_keys.ts";
 import type { Watermark } from "../../persistence/mod.ts";
 import type { ReplyGate } from "../../server/clients/reply_gate.ts";
 import { ShardOutbox } from "./shard_outbox.ts";
-import { FailoverStory, problemText } from "./failover_story.ts";
+import { abortedText, FailoverStory, problemText } from "./failover_story.ts";
 import type {
   Direction,
   MasterAddress,
@@ -86,6 +86,8 @@ export interface ShardRunnerParts {
   onCommitted?(): void;
   /** This node serves in the place of a master whose last sign is so long ago. */
   readonly onFailover?: (milliseconds: number) => void;
+  /** A failover to this node, which somebody has asked for, does not happen. */
+  readonly onFailoverAborted?: (text: string) => void;
   /** The record has become this. */
   onRecord(entry: Entry): void;
   /** The record to begin with if the store has none; undefined: others have to know. */
@@ -410,6 +412,9 @@ export class ShardRunner {
       case "left":
         return onLeft();
       case "note":
+        if (action.note.kind === "failover-given-up") {
+          this.#parts.onFailoverAborted?.(abortedText(action.note.reason));
+        }
         return this.#story.note(action.note);
     }
   }

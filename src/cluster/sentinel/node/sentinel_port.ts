@@ -42,9 +42,13 @@ export class SentinelPort {
       isTls: () => values.clusterSentinelTls,
       onStream: (stream) => this.#accept(stream),
     });
-    links.answer(HAND_OVER, (_, { node: from }) => {
+    links.answer(HAND_OVER, async (_, { node: from }) => {
       if (!node.view.nodes.has(from)) throw new Error("unknown node");
+      if (!node.shard.isLeading) throw new Error("it has lost its role");
       node.shard.handOver();
+      if (await node.shard.failoverOutcome()) {
+        throw new Error("no replica has taken over");
+      }
       return "";
     });
   }
