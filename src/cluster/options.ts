@@ -203,7 +203,7 @@ export const CLUSTER_OPTIONS = [
     null,
     "Address that this node advertises; by default, the address at which it was met.",
     // Blanks and line breaks separate the fields of CLUSTER NODES.
-    { validate: (text) => /\s/.test(text) ? checkHostname(text) : null },
+    { validate: (text) => /[\t-\r ]/.test(text) ? checkHostname(text) : null },
   ),
   option.string(
     "cluster-announce-hostname",
@@ -290,7 +290,7 @@ export const CLUSTER_OPTIONS = [
       isImmutable: true,
       since: "aikv",
       validate: (name) =>
-        /^[^\s,]{1,128}$/.test(name)
+        /^[^\t-\r ,]{1,128}$/.test(name)
           ? null
           : "must have 1 to 128 characters, without blanks or commas",
     },

@@ -1,11 +1,9 @@
 /** Small messages of one type between nodes, as JSON. */
 
-import { fromText } from "../../base/byte_string.ts";
+import { decodeText, fromText } from "../../base/byte_string.ts";
 import { FrameError } from "./frame_reader.ts";
 import type { Identity } from "./greeting.ts";
 import type { Links } from "./links.ts";
-
-const decoder = new TextDecoder();
 
 /**
  * A message arrives as it was sent, but for what JSON does not have: a property that
@@ -34,7 +32,7 @@ export class Channel<Message> {
     this.#links.receive(this.#name, (payload, from) => {
       let message: Message;
       try {
-        message = JSON.parse(decoder.decode(payload));
+        message = JSON.parse(decodeText(payload) ?? "");
       } catch {
         throw new FrameError(`invalid message on channel '${this.#name}'`);
       }

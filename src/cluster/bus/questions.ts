@@ -7,7 +7,7 @@
  *     x <number> <text>          says why there is no answer
  */
 
-import { fromBytes, fromText, toText } from "../../base/byte_string.ts";
+import { decodeText, fromBytes, fromText } from "../../base/byte_string.ts";
 import { type Frame, FrameError } from "./frame_reader.ts";
 import type { Part } from "../../base/resp/encoder.ts";
 import type { Identity } from "./greeting.ts";
@@ -61,13 +61,14 @@ export class Questions {
   /** Takes an answer. Throws {@linkcode FrameError} if it is none. */
   onFrame(frame: Frame): void {
     const [kind, number, text, ...rest] = frame.map(fromBytes);
-    if (text === undefined || rest.length > 0 || !/^[ax]$/.test(kind)) {
+    const decoded = text === undefined ? text : decodeText(text);
+    if (decoded === undefined || rest.length > 0 || !/^[ax]$/.test(kind)) {
       throw new FrameError("invalid response");
     }
     // One that comes too late is nobody's.
     const asked = this.#take(number);
-    if (kind === "a") asked?.resolve(toText(text));
-    else asked?.reject(new Error(toText(text)));
+    if (kind === "a") asked?.resolve(decoded);
+    else asked?.reject(new Error(decoded));
   }
 
   /** No more answers come. */
@@ -86,10 +87,11 @@ export function answer(
   send: Send,
 ): void {
   const [kind, number, name, text] = frame.map(fromBytes);
-  if (frame.length !== 4 || kind !== "q") {
+  const decoded = frame.length === 4 ? decodeText(text) : undefined;
+  if (decoded === undefined || kind !== "q") {
     throw new FrameError("invalid request");
   }
-  answerTo(name, toText(text), from, answerers).then(
+  answerTo(name, decoded, from, answerers).then(
     (answer) => send("a", number, fromText(answer)),
     (error) => send("x", number, fromText(`${error?.message ?? error}`)),
   );

@@ -6,6 +6,7 @@
  *     {"format":1,"cluster":"<id>","document":{…},"nodes":{"<id>":{…}}}
  */
 
+import { decodeText } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import {
@@ -61,7 +62,7 @@ export class ClusterCopy {
   read({ cluster, node }: Ids): Remembered | undefined {
     try {
       if (this.#files.stat(this.#path) === null) return undefined;
-      this.#text = new TextDecoder().decode(this.#files.readFile(this.#path));
+      this.#text = decodeText(this.#files.readFile(this.#path)) ?? "";
       const remembered = parse(this.#text);
       const isOurs = remembered?.cluster === cluster &&
         shardOf(remembered.document, node) !== undefined;

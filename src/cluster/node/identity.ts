@@ -6,6 +6,7 @@
  *     {"format":1,"node":"<40 hex digits>","cluster":"<40 hex digits>","check":"…"}
  */
 
+import { decodeText, fromBytes } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile, Random } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
@@ -110,13 +111,12 @@ function lock(files: Files, path: string): OpenFile {
 }
 
 function parse(path: string, bytes: Uint8Array): Ids {
-  const text = new TextDecoder().decode(bytes);
-  if (/^[0-9a-f]{40} \S+ \S+/m.test(text)) {
+  if (/^[0-9a-f]{40} [^ ]+ [^ ]/m.test(fromBytes(bytes))) {
     throw new IdentityError(
       `${path} is a Redis Cluster configuration file, and AiKv uses a different format. Set cluster-config-file to a file that does not exist yet.`,
     );
   }
-  const { format, node, cluster } = parseChecked(text) ?? {};
+  const { format, node, cluster } = parseChecked(decodeText(bytes) ?? "") ?? {};
   if (format === FORMAT && isId(node) && isId(cluster)) {
     return { node, cluster };
   }

@@ -11,6 +11,7 @@
  * ever had.
  */
 
+import { decodeText } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../election/held_copy.ts";
@@ -59,7 +60,7 @@ export class ShardFile {
   read(): ShardNotes | undefined {
     try {
       if (this.#files.stat(this.#path) === null) return undefined;
-      return parse(new TextDecoder().decode(this.#files.readFile(this.#path)));
+      return parse(decodeText(this.#files.readFile(this.#path)) ?? "");
     } catch (error) {
       this.#warn(error);
       return undefined;

@@ -3,6 +3,7 @@
  * server, one shard would silently answer them for a part of the key space.
  */
 
+import { lowerCase } from "../../../base/byte_string.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import type { CommandEntry } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
@@ -48,7 +49,7 @@ function slotOfPattern(core: Core, entry: CommandEntry): number {
   const isScan = entry.traits.forwarding?.kind === "scan";
   // The options of SCAN are pairs, and the last MATCH counts.
   for (let i = 2; isScan && i + 1 < request.length; i += 2) {
-    if (request.text(i).toLowerCase() === "match") pattern = i + 1;
+    if (lowerCase(request.text(i)) === "match") pattern = i + 1;
   }
   const { x } = core;
   return pattern === 0

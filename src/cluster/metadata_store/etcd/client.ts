@@ -4,6 +4,11 @@
  * fewest requests unanswered, so that a dead member comes last.
  */
 
+import {
+  type ByteString,
+  decodeText,
+  fromBytes,
+} from "../../../base/byte_string.ts";
 import { ConnectError } from "../../../base/connect_error.ts";
 import type { HttpClient, HttpResponse } from "../../../base/interfaces.ts";
 import { ETCD_ANSWER_BYTES_MAX } from "../../../base/limits.ts";
@@ -303,12 +308,11 @@ function toEtcdError(error: unknown): EtcdError {
 async function* messagesOf(
   response: HttpResponse,
 ): AsyncGenerator<EtcdMessage> {
-  const decoder = new TextDecoder();
   /** Pieces of a line whose end has not come yet. */
   let pieces: string[] = [];
   let length = 0;
   for await (const bytes of response.body) {
-    const [first, ...others] = decoder.decode(bytes, { stream: true })
+    const [first, ...others] = fromBytes(bytes)
       .split("\n");
     pieces.push(first);
     length += first.length;
@@ -322,9 +326,9 @@ async function* messagesOf(
   if (length > 0) yield messageOf(pieces.join(""));
 }
 
-function messageOf(line: string): EtcdMessage {
+function messageOf(line: ByteString): EtcdMessage {
   try {
-    const message = JSON.parse(line);
+    const message = JSON.parse(decodeText(line) ?? "");
     if (typeof message === "object" && message !== null) return message;
   } catch {
     // Not JSON.

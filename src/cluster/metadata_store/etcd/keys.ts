@@ -2,18 +2,19 @@
 
 import { Buffer } from "node:buffer";
 import { toBase64 } from "../../../base/newer_builtins.ts";
+import { decodeText } from "../../../base/byte_string.ts";
 import type { Entry } from "../store.ts";
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 export function encode(text: string): string {
   return toBase64(encoder.encode(text));
 }
 
+/** What is not UTF-8 was not written by a node, and reads as empty. */
 function decode(value: unknown): string {
   return typeof value === "string"
-    ? decoder.decode(Buffer.from(value, "base64"))
+    ? decodeText(Buffer.from(value, "base64")) ?? ""
     : "";
 }
 

@@ -12,6 +12,7 @@
  * moment that its last byte is there, whatever comes behind it.
  */
 
+import { decodeText, fromBytes } from "../../../base/byte_string.ts";
 import { toHex } from "../../../base/newer_builtins.ts";
 import { sha1 } from "../../../base/sha1.ts";
 import { FORMATS, newerFormatText } from "../../topology/formats.ts";
@@ -26,7 +27,6 @@ const HEAD = /^([0-9a-f]{16}) (\d{1,10}) /;
 const HEAD_BYTES_MAX = CHECK_DIGITS + 12;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 /** Changes of the store that a process may ask for. */
 export type Wish =
@@ -90,12 +90,12 @@ export function decodeLines(bytes: Uint8Array): LogPart {
 }
 
 function decodeLine(line: Uint8Array): unknown {
-  const head = HEAD.exec(decoder.decode(line.subarray(0, HEAD_BYTES_MAX)));
+  const head = HEAD.exec(fromBytes(line.subarray(0, HEAD_BYTES_MAX)));
   if (head === null) return undefined;
   const [{ length }, check, byteCount] = head;
   const json = line.subarray(length, length + Number(byteCount));
   return json.length === Number(byteCount) && check === checkOf(json)
-    ? JSON.parse(decoder.decode(json))
+    ? JSON.parse(decodeText(json) ?? "")
     : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** The state that the statements of one attempt share: the transaction, and where each key is. */
 
+import { lowerCase } from "../../../base/byte_string.ts";
 import { NOBODY } from "../../forwarding/plan.ts";
 import { Retry } from "../errors.ts";
 import type { LockMode, Result } from "../messages.ts";
@@ -191,7 +192,7 @@ export class Context {
 /** COPY may name another database for its destination. A wrong one is its own to refuse. */
 function destinationOf({ args, db }: Statement, databases: number): number {
   const at = args.findLastIndex((word, at) =>
-    at > 2 && word.toLowerCase() === "db"
+    at > 2 && lowerCase(word) === "db"
   );
   const named = at >= 0 && /^\d+$/.test(args[at + 1] ?? "")
     ? Number(args[at + 1])

@@ -4,6 +4,7 @@
  * that it writes are then stored in their own shards.
  */
 
+import { lowerCase } from "../../../base/byte_string.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import { Refusal, TOO_LARGE } from "../errors.ts";
 import type { Result } from "../messages.ts";
@@ -223,7 +224,7 @@ export function sortLookupsOf(
   const patterns: [string, string][] = [];
   if (!followsPatterns) return patterns;
   for (let at = 2; at + 1 < args.length; at++) {
-    const option = args[at].toLowerCase();
+    const option = lowerCase(args[at]);
     const isPattern = option === "get" ||
       option === "by" && args[at + 1].includes("*");
     if (isPattern) patterns.push([option, args[at + 1]]);
@@ -275,7 +276,7 @@ export function gatherSeries(
   keys: readonly Key[],
 ): Promise<Outcome> {
   const options = statement.args.slice(keys.at(-1)!.index + 1);
-  if (!options.some((word) => word.toLowerCase() === "latest")) {
+  if (!options.some((word) => lowerCase(word) === "latest")) {
     return gather(context, statement, keys);
   }
   return Promise.resolve({

@@ -4,6 +4,7 @@
  * what is to be removed from the source and added to the real destination.
  */
 
+import { lowerCase } from "../../../base/byte_string.ts";
 import { DISCARD, QUIET, type Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import {
@@ -102,7 +103,7 @@ export async function moveInLists(
   // RPOPLPUSH and its blocking form do not name the two ends.
   const [from, to] = statement.args.length < 5
     ? ["right", "left"]
-    : statement.args.slice(3, 5).map((word) => word.toLowerCase());
+    : statement.args.slice(3, 5).map((word) => lowerCase(word));
   await apply(
     context,
     statement,
@@ -176,7 +177,7 @@ export async function moveInSortedSets(
   }
   if (removal.length === 2) return evaluation.outcome;
   // A move from one end is notified as a pop.
-  const end = /^(min|max)/.exec(named[0].toLowerCase())?.[0];
+  const end = /^(min|max)/.exec(lowerCase(named[0]))?.[0];
   const pop = end && [`zpop${end}`, source, String(removal.length - 2)];
   await apply(context, statement, keys, pop || removal, addition);
   return evaluation.outcome;

@@ -1,7 +1,7 @@
 /** MAXCOUNT and MAXSIZE of an XREAD or XREADGROUP whose streams are read one by one. */
 
 import { assert } from "../../../base/assert.ts";
-import { toBytes } from "../../../base/byte_string.ts";
+import { lowerCase, toBytes } from "../../../base/byte_string.ts";
 import { elementsOf } from "../../../base/resp/replies.ts";
 import { bodyOf, isNull } from "./resp.ts";
 
@@ -40,7 +40,7 @@ function budgetOf(
 ): { entries: number; bytes: number } {
   const budget = { entries: Infinity, bytes: Infinity };
   for (let at = 1; at < options.length; at++) {
-    const option = options[at].toLowerCase();
+    const option = lowerCase(options[at]);
     // The names of a group and a consumer may be any word.
     if (option === "group") at += 2;
     else if (option === "maxcount") budget.entries = Number(options[++at]);
