@@ -8,6 +8,7 @@ import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
 import { errorReply } from "./joined_replies.ts";
 import { type Order, Pipeline, type PipelineParts } from "./pipeline.ts";
+import { NO_ROOM, ReplyClaim, type ReplyRoom } from "./reply_room.ts";
 
 /** Dependencies of errands: those of pipelines, but for what they tell. */
 export type ErrandParts = Omit<
@@ -29,9 +30,11 @@ export class Errands {
   readonly #parts: ErrandParts;
   readonly #isRepeatable: boolean;
   readonly #pipelines = new Set<Pipeline>();
+  readonly #claim: ReplyClaim;
   #gatheredBytes = 0;
 
-  constructor(parts: ErrandParts, isRepeatable: boolean) {
+  constructor(parts: ErrandParts, isRepeatable: boolean, room: ReplyRoom) {
+    this.#claim = new ReplyClaim(room);
     this.#parts = parts;
     this.#isRepeatable = isRepeatable;
   }
@@ -49,7 +52,7 @@ export class Errands {
     return new Promise((resolve, reject) => {
       const pieces: Uint8Array[] = [];
       const end = (reply: Uint8Array) => {
-        this.#pipelines.delete(pipeline);
+        this.#remove(pipeline);
         resolve(reply);
       };
       const pipeline = new Pipeline({
@@ -57,7 +60,7 @@ export class Errands {
         whenRoom: () => undefined,
         onIdle: () => {},
         onLost: () => {
-          this.#pipelines.delete(pipeline);
+          this.#remove(pipeline);
           reject(new ErrandLost());
         },
       });
@@ -72,9 +75,10 @@ export class Errands {
         taker: {
           take: (bytes, isComplete) => {
             this.#gatheredBytes += bytes.length;
-            if (this.#gatheredBytes > GATHERED_BYTES_MAX) {
+            const isTooLong = this.#gatheredBytes > GATHERED_BYTES_MAX;
+            if (isTooLong || this.#claim.take(bytes.length) !== "granted") {
               pipeline.close();
-              end(errorReply(TOO_LONG));
+              end(errorReply(isTooLong ? TOO_LONG : NO_ROOM));
               return;
             }
             pieces.push(bytes.slice());
@@ -86,9 +90,15 @@ export class Errands {
     });
   }
 
+  #remove(pipeline: Pipeline): void {
+    this.#pipelines.delete(pipeline);
+    if (this.#pipelines.size === 0) this.#claim.release();
+  }
+
   /** Nobody waits for the replies any more. */
   close(): void {
     for (const pipeline of this.#pipelines) pipeline.close();
     this.#pipelines.clear();
+    this.#claim.release();
   }
 }

@@ -9,15 +9,18 @@ import {
   type Reply,
   REQUEST,
   type Request,
+  statusReply,
 } from "./messages.ts";
 import { TRANSACTION_FLOWS, Wire, type WireEvents } from "./wire.ts";
+import { NO_ROOM, type ReplyClaim } from "../forwarding/reply_room.ts";
 
 /** Takes a reply; undefined if the channel was lost before it came. */
 export type ReplyTaker = (reply: Reply | undefined) => void;
 
 /** One end of a connection that delivers messages in order. */
 export interface Port<Message> {
-  send(message: Numbered<Message>): void;
+  /** @param onSent is called when it takes no more memory here */
+  send(message: Numbered<Message>, onSent?: () => void): void;
   close(): void;
 }
 
@@ -43,7 +46,10 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   mark = 0;
   port!: Port<Request>;
   readonly #parts: ChannelsParts;
-  readonly #takers = new TransientMap<number, ReplyTaker>();
+  readonly #asked = new TransientMap<
+    number,
+    { readonly take: ReplyTaker; readonly claim: ReplyClaim | undefined }
+  >();
   #lastNumber = 0;
 
   constructor(parts: ChannelsParts, node: string) {
@@ -51,11 +57,14 @@ export class Channel implements WireEvents<Numbered<Reply>> {
     this.node = node;
   }
 
-  /** Sends a request. The taker is called once, and never within this call. */
-  ask(message: Request, take: ReplyTaker): void {
+  /**
+   * Sends a request. The taker is called once, and never within this call.
+   * @param claim has to find room for a long reply
+   */
+  ask(message: Request, take: ReplyTaker, claim?: ReplyClaim): void {
     if (this.isLost) return queueMicrotask(() => take(undefined));
     const number = ++this.#lastNumber;
-    this.#takers.set(number, take);
+    this.#asked.set(number, { take, claim });
     this.port.send({ number, message });
   }
 
@@ -68,15 +77,22 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   onMessage({ number, message }: Numbered<Reply>): void {
     if (message.status === "wake") return this.#parts.onWake(message.text);
     this.mark = Math.max(this.mark, message.seen?.mark ?? 0);
-    this.#takers.take(number)?.(message);
+    this.#asked.take(number)?.take(message);
+  }
+
+  decline(number: number, bytes: number): Numbered<Reply> | undefined {
+    const verdict = this.#asked.get(number)?.claim?.take(bytes) ?? "granted";
+    if (verdict === "granted") return undefined;
+    const status = verdict === "later" ? "retry" : "failed";
+    return { number, message: statusReply(status, NO_ROOM) };
   }
 
   onEnd(): void {
     if (this.isLost) return;
     this.isLost = true;
-    const takers = this.#takers.values();
-    this.#takers.clear();
-    for (const take of takers) take(undefined);
+    const asked = this.#asked.values();
+    this.#asked.clear();
+    for (const { take } of asked) take(undefined);
     this.#parts.onLost(this);
   }
 

@@ -12,12 +12,12 @@ export class Completion {
   readonly #id: string;
   readonly #decider: Channel;
   #unconfirmed: number;
-  #unapplied: number;
+  #unapplied = 0;
 
   constructor(id: string, decider: Channel, participantCount: number) {
     this.#id = id;
     this.#decider = decider;
-    this.#unconfirmed = this.#unapplied = participantCount;
+    this.#unconfirmed = participantCount;
   }
 
   /** @param tellsApplied the participant can answer before its disk has the commit */
@@ -25,13 +25,22 @@ export class Completion {
     const id = this.#id;
     channel.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
       const isCommitted = reply?.status === "committed";
-      if (isCommitted && --this.#unconfirmed > 0) return;
-      if (isCommitted) this.#decider.tell("forget", id);
-      this.onApplied?.(undefined);
+      if (!isCommitted) return this.onApplied?.(undefined);
+      if (--this.#unconfirmed === 0) this.#decider.tell("forget", id);
+      if (!tellsApplied) this.#noteApplied();
     });
-    if (!tellsApplied) return;
-    channel.ask({ kind: "applied", id, anchors: [] }, () => {
-      if (--this.#unapplied === 0) this.onApplied?.(undefined);
-    });
+    if (tellsApplied) this.askApplied(channel);
+    else this.#unapplied++;
+  }
+
+  /** Has `onApplied` wait for a participant, and for the blocked moves that it has woken. */
+  askApplied(channel: Channel): void {
+    this.#unapplied++;
+    const request = { kind: "applied", id: this.#id, anchors: [] } as const;
+    channel.ask(request, () => this.#noteApplied());
+  }
+
+  #noteApplied(): void {
+    if (--this.#unapplied === 0) this.onApplied?.(undefined);
   }
 }

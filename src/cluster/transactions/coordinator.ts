@@ -7,7 +7,7 @@ import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import type { Contention } from "./contention.ts";
-import { OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
+import { BLOCKED, OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
 import type { GatheringParts } from "./gathering.ts";
 import type { Author, RunKind } from "./messages.ts";
 import {
@@ -15,6 +15,8 @@ import {
   Transaction,
   type TransactionWaiter,
 } from "./transaction.ts";
+import { ReplyClaim, type ReplyRoom } from "../forwarding/reply_room.ts";
+import { RESERVATION_MS, URGENT } from "./waiters.ts";
 
 const RETRY_MS_MIN = 2;
 const RETRY_MS_MAX = 100;
@@ -31,6 +33,7 @@ export interface CoordinatorParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly channels: Pick<Channels, "to" | "marks">;
   readonly gathering: GatheringParts;
+  readonly replyRoom: ReplyRoom;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
   self(): string;
@@ -44,7 +47,11 @@ export class Job {
   author: Author | undefined = undefined;
   attempt: Transaction | undefined = undefined;
   untilMs = 0;
+  /** The time lost to earlier attempts, and that in which this one had no reply. */
+  waitedMs = 0;
   isCancelled = false;
+  /** Its client has been woken. Yielding to another such client could be a deadlock. */
+  isWoken = false;
   /** Only a conflict is followed by another attempt. Its owner has another way to try. */
   isHasty = false;
   /** That of its kind, if it is a batch. */
@@ -53,6 +60,10 @@ export class Job {
   constructor(kind: RunKind = "run", waiter?: TransactionWaiter) {
     this.kind = kind;
     this.waiter = waiter;
+  }
+
+  get hasMostlyWaited(): boolean {
+    return this.waitedMs > TRANSACTION_MS_MAX / 2;
   }
 
   /** The client has gone: nothing is committed for it, unless that is under way. */
@@ -123,18 +134,23 @@ export class Coordinator {
     const { clock, channels } = this.#parts;
     const needed = new NeededLocks();
     needed.isContended = job.contention?.expectsConflict() === true;
-    job.untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
+    const beganMs = clock.monotonicMs();
+    job.untilMs = beganMs + TRANSACTION_MS_MAX;
+    job.waitedMs = 0;
     this.#jobs.add(job);
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
     let patientUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
+      const isUrgent = job.isWoken || job.waitedMs > RESERVATION_MS;
+      const claim = new ReplyClaim(this.#parts.replyRoom);
       const attempt = job.attempt = new Transaction({
-        id: this.newId(),
+        id: this.newId() + (isUrgent ? URGENT : ""),
         kind: job.kind,
         map: this.#parts.map(),
         latestMap: this.#parts.map,
         channels,
         needed,
+        claim,
         waiter: job.waiter,
         author: job.author,
       });
@@ -149,22 +165,28 @@ export class Coordinator {
           this.#commitMs = Math.max(tookMs, this.#commitMs * COMMIT_DECAY);
         } else if (job.kind === "run") await attempt.commit();
         if (!needed.isContended) job.contention?.note(needed.conflicts > 0);
+        claim.close();
         this.#end(job);
         return value;
       } catch (error) {
+        claim.close();
         attempt.abort(error instanceof OutcomeUnknown);
         const nowMs = clock.monotonicMs();
-        const isRetry = error instanceof Retry;
-        if (isRetry && !error.isConflict) {
-          patientUntilMs ??= job.isHasty ? -Infinity : nowMs + PATIENCE_MS;
-        }
-        if (
-          !isRetry || nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)
-        ) {
+        if (!(error instanceof Retry)) {
           this.#end(job);
-          if (!isRetry) throw error;
-          throw new Refusal(nowMs > job.untilMs ? TOO_SLOW : error.message);
+          const isBlocked = error instanceof Refusal &&
+            error.message === TOO_SLOW && job.hasMostlyWaited;
+          throw isBlocked ? new Refusal(BLOCKED) : error;
         }
+        // A conflict shows that the shard serves again.
+        if (error.isConflict) patientUntilMs = undefined;
+        else patientUntilMs ??= job.isHasty ? -Infinity : nowMs + PATIENCE_MS;
+        if (nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)) {
+          this.#end(job);
+          const isSlow = nowMs > job.untilMs && !job.hasMostlyWaited;
+          throw new Refusal(isSlow ? TOO_SLOW : error.message);
+        }
+        job.waitedMs = nowMs - beganMs;
         this.figures.retried++;
         if (!error.isConflict) await backOff(retries);
         else if (++needed.conflicts >= CONFLICTS_MAX) {
@@ -183,6 +205,7 @@ export class Coordinator {
   readonly #sweep = (): void => {
     const nowMs = this.#parts.clock.monotonicMs();
     for (const job of this.#jobs) {
+      if (job.attempt?.pollStall()) job.waitedMs += SWEEP_MS;
       if (nowMs > job.untilMs) job.attempt?.expire();
     }
     this.#timer = this.#jobs.size > 0

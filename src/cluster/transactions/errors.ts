@@ -14,6 +14,13 @@ export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
   TRANSACTION_MS_MAX / 1000
 } seconds and was rolled back`;
 
+export const NOT_SERVING =
+  "CLUSTERDOWN The node that serves the keys is not available";
+
+/** The time is up, and most of it was spent waiting. */
+export const BLOCKED =
+  "BUSY The cross-shard transaction waited too long for locked keys or for a shard's reply, and was rolled back";
+
 /** Nothing has changed, and another attempt may succeed. The message is an error text. */
 export class Retry {
   readonly message: string;

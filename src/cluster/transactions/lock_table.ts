@@ -135,6 +135,10 @@ export class HeldLocks {
   /** @param pins its keys must neither expire nor be evicted, as a redo log depends on them */
   constructor(readonly pins: boolean = true) {}
 
+  get isEmpty(): boolean {
+    return this.shared.size + this.exclusive.size === 0 && !this.whole;
+  }
+
   get set(): LockSet {
     const { shared, exclusive, whole } = this;
     return { shared: shared.slots, exclusive: exclusive.slots, whole };

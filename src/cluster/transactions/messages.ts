@@ -97,7 +97,7 @@ const CONTROLS = [
   "rest",
   /** A waiter waits no more. */
   "unwait",
-  /** Is answered as soon as the `commit` before it has been applied. */
+  /** Is answered when the `commit` or `decide` before it has been applied, and the moves that it woke have ended. */
   "applied",
 ] as const;
 
@@ -164,9 +164,19 @@ export interface Reply {
   readonly seen?: { readonly mark: number; readonly stale: readonly number[] };
 }
 
+/** The text of a decider's `committed` if that may have woken a move, so that `applied` should follow. */
+export const WOKE = "woke";
+
 /** A reply without results. */
 export function statusReply(status: Reply["status"], text = ""): Reply {
   return { status, text, anchor: 0, slotCount: 0, results: [] };
+}
+
+/** The bytes of a reply's results. */
+export function resultBytesOf({ results }: Reply): number {
+  let bytes = 0;
+  for (const { reply } of results) bytes += reply.length;
+  return bytes;
 }
 
 /** A message with the number that pairs a request and its reply; 0 if there is no pair. */

@@ -9,25 +9,29 @@ import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
+import type { ReplyClaim } from "../forwarding/reply_room.ts";
 import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel, Channels } from "./channels.ts";
 import { Completion } from "./completion.ts";
 import {
+  BLOCKED,
   OutcomeUnknown,
   Refusal,
   Retry,
   TOO_LARGE,
   TOO_SLOW,
 } from "./errors.ts";
-import type {
-  Author,
-  Command,
-  LockMode,
-  Reply,
-  Request,
-  Result,
-  RunKind,
-  RunRequest,
+import {
+  type Author,
+  type Command,
+  type LockMode,
+  type Reply,
+  type Request,
+  type Result,
+  resultBytesOf,
+  type RunKind,
+  type RunRequest,
+  WOKE,
 } from "./messages.ts";
 import { bytesOf } from "./packed_statement.ts";
 
@@ -63,6 +67,7 @@ export interface TransactionParts {
   latestMap(): ClusterMap;
   readonly channels: Pick<Channels, "to" | "marks">;
   readonly needed: NeededLocks;
+  readonly claim: ReplyClaim;
   readonly waiter: TransactionWaiter | undefined;
   readonly author: Author | undefined;
 }
@@ -73,6 +78,8 @@ class Branch {
   channel: Channel | undefined = undefined;
   status: Reply["status"] = "read";
   anchor = 0;
+  /** As the decider, it may have woken a blocked move. */
+  hasWoken = false;
   slotCount = 0;
   rollBackTo: number | undefined = undefined;
   readonly locked = new Map<number, LockMode>();
@@ -122,6 +129,8 @@ export class Transaction {
   /** Ends the wait for replies. */
   #interrupt: ((reason: unknown) => void) | undefined = undefined;
   #interruption: Error | undefined = undefined;
+  /** `stalled`: `pollStall` has found it awaiting the same replies before. */
+  #replies: "complete" | "awaited" | "stalled" = "complete";
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
@@ -301,7 +310,7 @@ export class Transaction {
       branch.slotCount = reply.slotCount;
       branch.results = reply.results;
       for (const slot of reply.seen?.stale ?? []) this.staleSlots.push(slot);
-      for (const one of reply.results) this.#receivedBytes += one.reply.length;
+      this.#receivedBytes += resultBytesOf(reply);
       return this.#receivedBytes > TRANSACTION_BYTES_MAX
         ? new Refusal(TOO_LARGE)
         : undefined;
@@ -370,14 +379,17 @@ export class Transaction {
     return new Promise((resolve, reject) => {
       if (this.#interruption !== undefined) return reject(this.#interruption);
       this.#interrupt = reject;
+      this.#replies = "awaited";
       let left = branches.length;
       branches.forEach((branch, index) =>
         branch.channel!.ask(requests[index], (reply) => {
           const failure = this.#failureOf(reply) ?? take?.(branch, reply!);
           if (failure !== undefined) return reject(failure);
           branch.status = reply!.status;
-          if (--left === 0) resolve();
-        })
+          if (--left > 0) return;
+          this.#replies = "complete";
+          resolve();
+        }, this.#parts.claim)
       );
     });
   }
@@ -389,7 +401,7 @@ export class Transaction {
           ? new OutcomeUnknown()
           : new Retry(UNREACHABLE);
       case "conflict":
-        return new Retry(TOO_SLOW, true);
+        return new Retry(BLOCKED, true);
       case "retry":
         return new Retry(reply.text);
       case "failed":
@@ -421,6 +433,13 @@ export class Transaction {
     this.#interrupt?.(this.#interruption);
   }
 
+  /** Whether it has waited for the same replies since the last call. */
+  pollStall(): boolean {
+    if (this.#replies !== "awaited") return this.#replies === "stalled";
+    this.#replies = "stalled";
+    return false;
+  }
+
   /** The transaction's time is up. */
   expire(): void {
     if (this.#phase === "running") this.cancel(TOO_SLOW);
@@ -450,11 +469,13 @@ export class Transaction {
       this.check();
       this.#phase = "deciding";
       const anchors = prepared.map(({ anchor }) => anchor);
-      await this.#ask([decider], [{ kind: "decide", id, anchors }]);
+      await this.#ask([decider], [{ kind: "decide", id, anchors }], noteWoken);
       assert(decider.status === "committed", "the decider has not decided");
     }
     this.#phase = "over";
-    if (prepared.length > 0) await this.#complete(decider!, prepared);
+    if (prepared.length > 0 || decider?.hasWoken) {
+      await this.#complete(decider!, prepared);
+    }
   }
 
   /**
@@ -468,6 +489,7 @@ export class Transaction {
     for (const { channel, anchor } of prepared) {
       completion.ask(channel!, anchor, map.isCurrent);
     }
+    if (decider.hasWoken) completion.askApplied(decider.channel!);
     return new Promise((resolve) =>
       this.#interrupt = completion.onApplied = resolve
     )
@@ -489,6 +511,10 @@ export class Transaction {
       channel?.tell(isInDoubt ? "doubt" : "abort", this.#parts.id);
     }
   }
+}
+
+function noteWoken(branch: Branch, { text }: Reply): undefined {
+  branch.hasWoken = text === WOKE;
 }
 
 /** Adds a lock to a branch's next request; false if it has that lock. */

@@ -9,6 +9,16 @@ import { TIMER_MS_MAX } from "../../base/limits.ts";
 import type { Channel } from "./channels.ts";
 import type { TransactionWaiter } from "./transaction.ts";
 
+/** The longest that a slot is reserved for one woken client, and that a transaction yields to such. */
+export const RESERVATION_MS = 1000;
+
+/** Ends the ID of a transaction that does not yield to reservations. */
+export const URGENT = "u";
+
+export function isUrgent(transactionId: string): boolean {
+  return transactionId.endsWith(URGENT);
+}
+
 /** Why a wait has ended. */
 export type WaitEnd = "woken" | "timeout" | "error";
 

@@ -17,7 +17,10 @@ export const TRANSACTION_FLOWS = "transactions";
 const MESSAGE_BYTES_MAX = 1.5 * TRANSACTION_BYTES_MAX;
 const HEADER_BYTES_MAX = 10;
 /** Longer messages are not joined, and ask for room before they are received. */
-const SHORT_BYTES_MAX = 64 * 1024;
+export const SHORT_BYTES_MAX = 64 * 1024;
+
+/** The number with which a message begins is within so many bytes. */
+const NUMBER_BYTES_MAX = 17;
 
 /** Short messages become bytes here, since a flow copies what it takes. */
 const staging = new Uint8Array(SHORT_BYTES_MAX);
@@ -29,6 +32,8 @@ export interface WireEvents<Message> {
   onEnd(): void;
   /** Whether the JavaScript heap has room for so many bytes. */
   hasRoom(bytes: number): boolean;
+  /** A long message with this number begins. If this returns another, the first is skipped. */
+  decline?(number: number, bytes: number): Message | undefined;
 }
 
 /** See the top of the file. Anything invalid ends the flow. */
@@ -42,6 +47,9 @@ export class Wire<Sent, Received> implements FlowEvents {
   #unread = "";
   /** The length of the message that `#unread` begins with; negative before its header. */
   #neededBytes = -1;
+  /** What is still to come of a message that was declined. */
+  #skippedBytes = 0;
+  readonly #onSent: (() => void)[] = [];
 
   constructor(
     sent: Codec<Sent>,
@@ -58,7 +66,8 @@ export class Wire<Sent, Received> implements FlowEvents {
     this.#flow = flow;
   }
 
-  send(message: Sent): void {
+  send(message: Sent, onSent?: () => void): void {
+    if (onSent !== undefined) this.#onSent.push(onSent);
     const text = this.#sent.write(message);
     if (this.#gathered === "") defer(this.#flush);
     this.#gathered += `${text.length}:${text}`;
@@ -91,11 +100,16 @@ export class Wire<Sent, Received> implements FlowEvents {
       }
       unsent.shift();
     }
+    while (this.#onSent.length > 0) this.#onSent.pop()!();
   };
 
   /** The next complete message. Throws `CodecError`. */
   #next(): Received | undefined {
-    if (this.#neededBytes < 0 && !this.#readHeader()) return undefined;
+    if (this.#neededBytes < 0) {
+      if (!this.#readHeader()) return undefined;
+      const substitute = this.#neededBytes > SHORT_BYTES_MAX && this.#admit();
+      if (substitute) return substitute;
+    }
     const length = this.#neededBytes;
     if (this.#unread.length < length) return undefined;
     const text = this.#unread.slice(0, length);
@@ -111,19 +125,37 @@ export class Wire<Sent, Received> implements FlowEvents {
     const isValid = Number.isInteger(length) && length > 0 &&
       length <= MESSAGE_BYTES_MAX;
     if (!isValid) throw new CodecError("invalid message length");
-    // The pieces, the joined text, and what is made of it.
-    if (length > SHORT_BYTES_MAX && !this.#events.hasRoom(3 * length)) {
-      throw new CodecError("no memory for a message");
-    }
+    const lacksNumber = this.#unread.length <= colon + NUMBER_BYTES_MAX;
+    if (length > SHORT_BYTES_MAX && lacksNumber) return false;
     this.#unread = this.#unread.slice(colon + 1);
     this.#neededBytes = length;
     return true;
   }
 
+  /** Finds room for a long message, or skips it and returns its substitute. */
+  #admit(): Received | undefined {
+    const length = this.#neededBytes;
+    const number = Number.parseInt(this.#unread.slice(0, NUMBER_BYTES_MAX));
+    const substitute = this.#events.decline?.(number, length);
+    if (substitute !== undefined) {
+      this.#skippedBytes = Math.max(0, length - this.#unread.length);
+      this.#unread = this.#unread.slice(length);
+      this.#neededBytes = -1;
+      return substitute;
+    }
+    // The pieces, the joined text, and what is made of it.
+    if (this.#events.hasRoom(3 * length)) return undefined;
+    throw new CodecError("no memory for a message");
+  }
+
   // ---------------------------------------------------------------- FlowEvents
 
   onData(bytes: Uint8Array): void {
-    this.#unread += latin1FromBytes(bytes);
+    const skipped = Math.min(this.#skippedBytes, bytes.length);
+    this.#skippedBytes -= skipped;
+    this.#unread += latin1FromBytes(
+      skipped > 0 ? bytes.subarray(skipped) : bytes,
+    );
     this.#flow.taken(bytes.length);
     while (!this.#flow.isEnded) {
       let message: Received | undefined;

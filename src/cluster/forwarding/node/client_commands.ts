@@ -1,7 +1,6 @@
 /** Commands of one client that other nodes run, and the way of their replies to it. */
 
 import { copyBytes } from "../../../base/byte_pool.ts";
-import { pooledLatin1 } from "../../../base/latin1.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import { LONG_BUFFER_BYTES } from "../../../core/mod.ts";
 import type { ErrandParts, Errands } from "../errands.ts";
@@ -282,11 +281,14 @@ export class ClientCommands implements ForwardedCommands {
   writeText(reply: string): void {
     const { client: { port } } = this;
     const { core, core: { x } } = this.#server;
-    if (reply.length > PIECE_BYTES) {
-      return this.write(pooledLatin1(reply), true);
-    }
+    const isLong = reply.length > PIECE_BYTES;
+    if (isLong) port.beginReply();
     port.selectOutput();
-    x.outputAppend(core.putText(reply), reply.length);
+    for (let at = 0; at < reply.length; at += PIECE_BYTES) {
+      const piece = reply.slice(at, at + PIECE_BYTES);
+      x.outputAppend(core.putText(piece), piece.length);
+    }
+    if (isLong) port.endReply();
   }
 
   writeError(text: string): void {

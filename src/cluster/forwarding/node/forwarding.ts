@@ -538,7 +538,7 @@ export class Forwarding implements Hold {
     const [, digest] = new SavedRequest(core, entry, bytes).command;
     const script = this.#server.get(Scripting).find(core.putBytes(digest));
     if (script === undefined) return;
-    new Errands(this.#errandParts(client), true)
+    this.errandsOf(client, true)
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
   }
 
@@ -554,7 +554,8 @@ export class Forwarding implements Hold {
 
   /** A way to run commands at other nodes as a client. */
   errandsOf(client: Client, isRepeatable: boolean): Errands {
-    return new Errands(this.#errandParts(client), isRepeatable);
+    const { replyRoom } = this.#transactions;
+    return new Errands(this.#errandParts(client), isRepeatable, replyRoom);
   }
 
   #errandParts(client: Client): ErrandParts {

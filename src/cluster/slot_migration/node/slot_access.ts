@@ -35,6 +35,7 @@ export class SlotAccess {
   readonly #access = new Uint8Array(SLOT_COUNT);
   /** The slots whose keys may not change. */
   #still: number[] = [];
+  #isUnconfirmed = false;
   #view: ClusterView;
 
   constructor(node: LocalNode) {
@@ -53,8 +54,9 @@ export class SlotAccess {
     this.#tell();
   }
 
-  /** The same for all slots. */
-  openAll(to: SlotOpening): void {
+  /** The same for all slots. They are closed while a new leader reads which it owns (S7). */
+  openAll(to: "all" | "nothing"): void {
+    this.#isUnconfirmed = to === "nothing";
     this.#access.fill(ACCESS[to]);
     this.#tell();
   }
@@ -68,7 +70,7 @@ export class SlotAccess {
     }
     // Keys stay as they are before anybody relies on that, and until nobody does.
     this.#update();
-    routing.holds.restrict(this.#access.slice());
+    routing.holds.restrict(this.#access.slice(), this.#isUnconfirmed);
     blocking.endPause();
   }
 

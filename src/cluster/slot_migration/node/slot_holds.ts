@@ -30,6 +30,8 @@ export interface FlushGuard {
 /** Knows which commands each slot admits, and parks the others. */
 export class SlotHolds implements Hold {
   readonly countsTowardsTimeout = true;
+  /** All slots are closed, not for a migration, but until a new leader has read which it owns (S7). */
+  isUnconfirmed = false;
   /** Slots that a change of the cluster may have taken away, and how many such changes. */
   readonly #uncertain = new Map<number, number>();
   /** By slot: ACCESS_ALL and its kin. */
@@ -83,7 +85,8 @@ export class SlotHolds implements Hold {
   }
 
   /** Says what is executed of each slot; whoever waits is looked at again. */
-  restrict(access: Uint8Array): void {
+  restrict(access: Uint8Array, isUnconfirmed: boolean): void {
+    this.isUnconfirmed = isUnconfirmed;
     this.#access = access;
     this.#isRestricted = access.some((each) => each !== ACCESS_ALL);
     this.#keepsWrites = access.some((each) => each >= ACCESS_READS);
@@ -111,12 +114,14 @@ export class SlotHolds implements Hold {
     flags: number,
   ): boolean {
     return this.holds(entry, slot, flags) ||
-      (entry.traits.runsQueue && removesAll(client, entry) &&
-        this.#holdsFlush());
+      (entry.traits.runsQueue &&
+        client.queue.some((one) => this.holds(one.entry, -1, 0)));
   }
 
   /** `isHeldUp` of a command that is not EXEC. */
   holds(entry: CommandEntry, slot: number, flags: number): boolean {
+    // A script may use keys that it has not declared.
+    if (this.isUnconfirmed && entry.traits.script !== undefined) return true;
     if (slot < 0) return isFlush(entry) && this.#holdsFlush();
     const access = this.#access[slot];
     return access === ACCESS_NONE || this.#uncertain.has(slot) ||

@@ -11,6 +11,7 @@ import { OutcomeUnknown, Refusal, TOO_LARGE } from "../errors.ts";
 import { Gathering } from "../gathering.ts";
 import type { Statement } from "../statement.ts";
 import { bytesOf } from "../packed_statement.ts";
+import { NO_ROOM } from "../../forwarding/reply_room.ts";
 
 /** A command of an EXEC; a string is the error that it gets instead of being run. */
 export type Queued = Statement | string;
@@ -117,7 +118,7 @@ export class Batches {
       kind: "read",
       gathering: new Gathering(coordinator.gatheringParts, "one round trip"),
       alone: (member, reason) =>
-        reason?.message === TOO_LARGE
+        reason?.message === TOO_LARGE || reason?.message === NO_ROOM
           ? this.#inTurn(member)
           : this.#writes.add(member),
     });

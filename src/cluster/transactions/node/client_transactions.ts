@@ -1,5 +1,6 @@
 /** Runs a client's command, or the commands of its EXEC, as a cross-shard transaction or a part of one. */
 
+import { upperCase } from "../../../base/byte_string.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
@@ -8,7 +9,7 @@ import { getKeys } from "../../../framework/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
-import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
+import { BLOCKED, Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import { MAY_BLOCK, type Statement } from "../statement.ts";
 import {
   type CommandFacts,
@@ -134,7 +135,9 @@ export class ClientTransactions {
     const option = sortLookupsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
     if (this.#server.access.mayReadAllKeys(client, entry)) return undefined;
-    return `ERR ${option.toUpperCase()} option of SORT denied due to insufficient ACL permissions.`;
+    return `ERR ${
+      upperCase(option)
+    } option of SORT denied due to insufficient ACL permissions.`;
   }
 
   close(): void {
@@ -541,7 +544,8 @@ export class ClientTransactions {
         outcome = this.#counted(await this.#run(job, attempt));
       } catch (error) {
         // A wait for locks may last as long as the wait for elements.
-        const isSlow = error instanceof Refusal && error.message === TOO_SLOW;
+        const isSlow = error instanceof Refusal &&
+          (error.message === BLOCKED || error.message === TOO_SLOW);
         if (!isSlow) throw error;
         const { timeoutMs } = this.#facts.traitsOf(statement);
         const endMs = untilMs ?? startMs + (timeoutMs?.(statement.args) ?? 0);
@@ -559,6 +563,7 @@ export class ClientTransactions {
       if (end === "timeout") return reply;
       if (end === "error") throw new Refusal(UNBLOCKED);
       mayBeIdle = false;
+      job.isWoken = true;
     }
   }
 }

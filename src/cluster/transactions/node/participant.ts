@@ -7,6 +7,7 @@ import { assert } from "../../../base/assert.ts";
 import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
 import {
   READ_BATCH_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
   TRANSACTION_MS_MAX,
 } from "../../../base/limits.ts";
 import {
@@ -14,23 +15,33 @@ import {
   TransientMap,
 } from "../../../base/transient_map.ts";
 import type { TransactionLedger } from "../../../persistence/mod.ts";
-import { Refusal, Retry, TOO_SLOW } from "../errors.ts";
+import { NO_ROOM, SHORT_REPLY_BYTES } from "../../forwarding/reply_room.ts";
+import { NOT_SERVING, Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
 import {
   type Author,
   type ControlRequest,
   isRun,
+  type LockSet,
   type Numbered,
   type Reply,
   type Request,
+  type Result,
   type RunRequest,
   statusReply,
+  WOKE,
 } from "../messages.ts";
 import { RedoLog } from "../redo_log.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import type { SlotGuard } from "./slot_guard.ts";
-import { selectOf, slotsOf, type Trials, type Workspace } from "./trials.ts";
+import {
+  type KeyRegistrar,
+  selectOf,
+  slotsOf,
+  type Trials,
+  type Workspace,
+} from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
@@ -53,6 +64,8 @@ export class Branch implements Workspace {
   /** `committed`: that is known, but could not be applied yet. */
   state: "running" | "prepared" | "in doubt" | "committed" = "running";
   hasWarned = false;
+  /** Called when its locks are released after a commit. */
+  onReleased: (() => void) | undefined = undefined;
   author: Author | undefined = undefined;
 
   /** @param session undefined if an earlier leader has prepared it */
@@ -70,17 +83,22 @@ export class Branch implements Workspace {
   }
 }
 
-const NOT_SERVING =
-  "CLUSTERDOWN The node that serves the keys is not available";
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
-/** The pipelines then run one command after another, and no client sees this. */
+/** No client sees this: pipelines then run one command after another, and transactions try again. */
 const HAS_WAITER = "TRYAGAIN A blocked client waits for one of the keys";
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 
 /** A vote with a record, and a decision, wait for the disk (T11). */
 function demandOf(status: Reply["status"]): DiskDemand | undefined {
   return status === "prepared" || status === "committed" ? "synced" : undefined;
+}
+
+/** The memory for the replies of a participant. */
+export interface ResultRoom {
+  bytesMax(): number;
+  /** Bytes that earlier replies still take of it. */
+  unsentBytes(): number;
 }
 
 /** Serves the requests of coordinators, and keeps a branch for each transaction in this shard. */
@@ -91,10 +109,13 @@ export class Participant {
   readonly #locks: LockTable;
   readonly #checks: SlotChecks;
   readonly #trials: Trials;
+  readonly #room: ResultRoom;
   readonly #onChange: () => void;
   readonly #storage: Pick<Storage, "defersWrites">;
   readonly #ledger: TransactionLedger;
   readonly #branches = new TransientMap<string, Branch>();
+  /** By transaction: resolves when the blocked moves that its commit has woken have ended. */
+  readonly #moves = new Map<string, Promise<unknown>>();
   /** Decisions that every participant has applied; they are removed together. */
   #finished: string[] = [];
   /** The epoch in which this node leads. */
@@ -107,6 +128,7 @@ export class Participant {
     guard: SlotGuard,
     checks: SlotChecks,
     trials: Trials,
+    room: ResultRoom,
     onChange: () => void,
   ) {
     this.#server = server;
@@ -115,6 +137,7 @@ export class Participant {
     this.#locks = guard.locks;
     this.#checks = checks;
     this.#trials = trials;
+    this.#room = room;
     this.#onChange = onChange;
     this.#storage = server.get(Storage);
     this.#ledger = server.get(Storage).ledger;
@@ -227,11 +250,13 @@ export class Participant {
   /** T12. */
   #read(session: Session, number: number, request: RunRequest): void {
     const { clock, core: { x } } = this.#server;
-    const { commands, mark = 0, round } = request;
+    const { commands, mark = 0 } = request;
     const shared = slotsOf(commands);
     if (shared === "all") throw new Refusal("ERR A read needs keys");
     this.#need(false);
-    this.#checks.check({ shared, exclusive: [], whole: undefined }, []);
+    const locks = { shared, exclusive: [], whole: undefined };
+    this.#checks.check(locks, []);
+    this.#yield(request, locks);
     const stale = shared.filter((slot) =>
       this.#locks.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
     );
@@ -241,16 +266,43 @@ export class Participant {
       mayHaveWritten: false,
       replayedBytes: 0,
     };
-    const results = this.#trials.run(
+    const results = this.#run(
       workspace,
-      round,
-      commands,
+      request,
       () => {},
       READ_BATCH_BYTES_MAX,
     );
     if (stale.length === 0) workspace.redo.deliver("keymiss");
     const seen = { mark: x.slotVersionsTick(), stale };
     session.replyCommitted(number, { ...statusReply("seen"), results, seen });
+  }
+
+  /** Tries commands whose replies have to fit both a limit and the memory. */
+  #run(
+    workspace: Workspace,
+    { round, commands }: RunRequest,
+    register: KeyRegistrar,
+    limitBytes: number,
+  ): Result[] {
+    const unsentBytes = this.#room.unsentBytes();
+    const roomBytes = this.#room.bytesMax() - unsentBytes;
+    const bytesMax = Math.min(
+      limitBytes,
+      Math.max(SHORT_REPLY_BYTES, roomBytes),
+    );
+    try {
+      return this.#trials.run(workspace, round, commands, register, bytesMax);
+    } catch (error) {
+      const lacksRoom = bytesMax < limitBytes && error instanceof Refusal &&
+        error.message === TOO_LARGE;
+      if (!lacksRoom) throw error;
+      throw unsentBytes > 0 ? new Retry(NO_ROOM) : new Refusal(NO_ROOM);
+    }
+  }
+
+  #yield(request: RunRequest, locks: LockSet): void {
+    const { reservations } = this.#guard;
+    if (reservations.excludes(request, locks)) throw new Retry(HAS_WAITER);
   }
 
   #lock(session: Session, number: number, request: RunRequest): void {
@@ -260,7 +312,7 @@ export class Participant {
     if (isFirst && !this.#branches.has(id)) {
       const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
       const isHold = request.kind === "hold";
-      if (isHold && this.#guard.overtakesWaiter(wanted)) {
+      if (isHold && this.#guard.reservations.overtakesWaiter(wanted)) {
         throw new Refusal(HAS_WAITER);
       }
       const added = new Branch(id, session, untilMs, isHold);
@@ -304,11 +356,12 @@ export class Participant {
     branch: Branch,
     request: RunRequest,
   ): void {
-    const { commands, decider, rollBackTo, round, votes, waiter } = request;
+    const { commands, decider, rollBackTo, votes, waiter } = request;
     // While writes are paused, keys do not expire, and effects would lack that.
     this.#need(
       branch.locks.exclusive.size > 0 || branch.locks.whole === "exclusive",
     );
+    this.#yield(request, request.locks);
     if (branch.anchor < 0) {
       branch.anchor = this.#checks.anchorFor(request);
       branch.nowMs = this.#server.clock.nowMs();
@@ -317,11 +370,11 @@ export class Participant {
       this.#trials.open.close();
       branch.redo.rollBackTo(rollBackTo);
     }
-    const results = commands.length === 0 ? [] : this.#trials.run(
+    const results = commands.length === 0 ? [] : this.#run(
       branch,
-      round,
-      commands,
+      request,
       (...key) => session.register(waiter, ...key),
+      TRANSACTION_BYTES_MAX,
     );
     const isVoting = branch.hasWrites
       ? votes !== false && decider !== undefined
@@ -356,16 +409,22 @@ export class Participant {
         return answer(this.#vote(this.#running(session, id), anchors[0]));
       case "decide":
         this.#decide(this.#running(session, id), anchors);
-        if (anchors.length > 0) return answer("committed");
-        // The only shard that writes loses all of the transaction, or nothing.
-        return session.replyCommitted(number, statusReply("committed"));
+        return session.replyCommitted(
+          number,
+          statusReply("committed", this.#moves.has(id) ? WOKE : ""),
+          // The only shard that writes loses all of the transaction, or nothing.
+          anchors.length > 0 ? "synced" : undefined,
+        );
       case "commit":
         if (!this.finish(id, "committed")) throw new Retry(NOT_SERVING);
         // No record means that it is applied only in the shard that had the record.
         this.#needAnchor(anchors);
         return answer("committed", "synced later");
-      case "applied":
-        return session.reply(number, statusReply("released"));
+      case "applied": {
+        const reply = (): void =>
+          session.reply(number, statusReply("released"));
+        return void (this.#moves.get(id)?.then(reply) ?? reply());
+      }
       case "outcome":
         return answer(this.#outcome(id, anchors));
       case "abort":
@@ -484,8 +543,24 @@ export class Participant {
   #publish(branch: Branch): void {
     branch.redo.deliver();
     if (branch.author) this.#trials.reportChangesAs(branch.author);
+    if (this.#guard.reservations.hasMovers) this.#followMoves(branch);
     this.#server.settleChanges(undefined);
     this.#server.tracking.broadcast();
+  }
+
+  /** This node's own blocked clients may pass an element on, but only when the locks are gone. */
+  #followMoves(branch: Branch): void {
+    const { blocking, changeLog } = this.#server;
+    const { reservations, reservations: { count } } = this.#guard;
+    changeLog.drain();
+    if (!blocking.isReady) return;
+    const released = new Promise<void>((resolve) => {
+      if (branch.locks.isEmpty) resolve();
+      else branch.onReleased = resolve;
+    });
+    const moved = released.then(() => reservations.whenMovedAfter(count));
+    this.#moves.set(branch.id, moved);
+    moved.then(() => this.#moves.delete(branch.id));
   }
 
   #drop(branch: Branch): void {
@@ -496,15 +571,18 @@ export class Participant {
     this.#branches.take(branch.id);
     if (waiting !== undefined) {
       this.#locks.cancel(waiting.place);
-      session!.reply(waiting.number, statusReply("retry", TOO_SLOW));
+      const isOverdue = this.#server.clock.monotonicMs() > branch.untilMs;
+      const status = isOverdue ? "conflict" : "retry";
+      session!.reply(waiting.number, statusReply(status, LOCKS_LOST));
     }
     this.#release(branch);
   }
 
-  #release({ locks }: Branch): void {
+  #release({ locks, onReleased }: Branch): void {
     // Blocked clients are served before the next transaction gets the locks.
     this.#server.blocking.endPause();
     this.#locks.release(locks);
+    onReleased?.();
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */

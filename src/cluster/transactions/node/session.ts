@@ -4,28 +4,29 @@ import type { Client } from "../../../framework/client.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
 import type { Port } from "../channels.ts";
-import { type Reply, statusReply } from "../messages.ts";
+import { type Reply, resultBytesOf, statusReply } from "../messages.ts";
 import type { SlotGuard } from "./slot_guard.ts";
 import type { KeyUse } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { optionsOf } from "../../options.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
+import { SHORT_BYTES_MAX } from "../wire.ts";
+import { RESERVATION_MS } from "../waiters.ts";
+import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 
-/** A woken client that has not come for its element in this time loses its reservation. */
-const RESERVATION_MS = 200;
-
-/** The slots that are kept for a woken client. */
-interface Reservation {
-  readonly slots: number[];
+/** The slots at which a woken client has its turn. */
+interface Turn {
+  readonly slots: Set<number>;
   readonly untilMs: number;
-  readonly onEnd: (() => void)[];
 }
 
 /** One key of a client that is blocked on another node. */
 interface WatchedKey extends KeyWatcher {
   readonly db: number;
   readonly key: string;
+  readonly slot: number;
+  readonly use: KeyUse;
 }
 
 /** Dependencies of a {@linkcode Session} besides the server. */
@@ -53,12 +54,14 @@ export class Session {
   readonly node: string;
   port!: Port<Reply>;
   isEnded = false;
+  /** The long replies that have not left yet. */
+  unsentBytes = 0;
   readonly #server: Server;
   readonly #owner: SessionOwner;
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
   /** The reserved slots by waiter, in the order in which they were woken. */
-  readonly #reserved = new Map<string, Reservation>();
+  readonly #reserved = new Map<string, Turn>();
 
   constructor(server: Server, owner: SessionOwner, node: string) {
     this.node = node;
@@ -71,7 +74,19 @@ export class Session {
   }
 
   reply(number: number, message: Reply): void {
-    if (!this.isEnded) this.port.send({ number, message });
+    this.#send(number, message, this.#countUnsent(message));
+  }
+
+  #send(number: number, message: Reply, onSent?: () => void): void {
+    if (!this.isEnded) this.port.send({ number, message }, onSent);
+  }
+
+  /** Counts a long reply until the result is called. */
+  #countUnsent(message: Reply): (() => void) | undefined {
+    const bytes = resultBytesOf(message);
+    if (bytes <= SHORT_BYTES_MAX) return undefined;
+    this.unsentBytes += bytes;
+    return () => this.unsentBytes -= bytes;
   }
 
   /**
@@ -80,8 +95,9 @@ export class Session {
    */
   replyCommitted(number: number, message: Reply, demand?: DiskDemand): void {
     let left = demand === undefined ? 1 : 2;
+    const onSent = this.#countUnsent(message);
     const release = (): void => {
-      if (--left === 0) this.reply(number, message);
+      if (--left === 0) this.#send(number, message, onSent);
     };
     if (demand !== undefined) whenRecorded(this.#server, demand, release);
     this.#server.replyGate.whenCommitted(release, this.close);
@@ -118,12 +134,14 @@ export class Session {
       return;
     }
     const consumes = use !== "read";
+    const { reservations } = this.#owner.guard;
+    const slot = this.#server.core.slotOf(key);
     const wake = (writer: Client | undefined): boolean => {
-      if (consumes && !this.#reserve(waiter, key)) return false;
-      if (use === "move") {
+      if (consumes) {
+        if (!this.#reserve(waiter, slot)) return false;
         // No reservation covers the destination, where the writer may look next.
-        const { onEnd } = this.#reserved.get(waiter)!;
-        writer?.port.holdReplies(new Promise((resolve) => onEnd.push(resolve)));
+        const moved = reservations.whenMoved(slot);
+        if (moved !== undefined) writer?.port.holdReplies(this.#bounded(moved));
       }
       this.reply(0, statusReply("wake", waiter));
       return true;
@@ -132,6 +150,8 @@ export class Session {
     const watched: WatchedKey = {
       db,
       key,
+      slot,
+      use,
       options,
       consumes,
       hasNews: false,
@@ -139,38 +159,38 @@ export class Session {
     };
     keys.set(`${db}:${key}`, watched);
     this.#server.blocking.watch(watched, db, key);
-    this.#count(watched, 1);
+    reservations.countWaiter(slot, use, 1);
   }
 
-  #count({ consumes, key }: WatchedKey, by: 1 | -1): void {
-    if (!consumes) return;
-    this.#owner.guard.countWaiter(this.#server.core.slotOf(key), by);
+  /** Other moves can keep feeding a reserved slot. */
+  #bounded(moved: Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, TRANSACTION_MS_MAX);
+      moved.then(() => resolve(clearTimeout(timer)));
+    });
   }
 
-  #reserve(waiter: string, key: string): boolean {
-    const slot = this.#server.core.slotOf(key);
-    const own = this.#reserved.get(waiter);
-    if (own?.slots.includes(slot)) return true;
-    if (!this.#owner.guard.reserve(slot)) return false;
+  #reserve(waiter: string, slot: number): boolean {
+    if (!this.#owner.guard.reservations.take(slot, waiter)) return false;
     const untilMs = this.#server.clock.monotonicMs() + RESERVATION_MS;
-    if (own !== undefined) own.slots.push(slot);
-    else this.#reserved.set(waiter, { slots: [slot], untilMs, onEnd: [] });
+    const turn = this.#reserved.get(waiter) ?? { slots: new Set(), untilMs };
+    turn.slots.add(slot);
+    this.#reserved.set(waiter, turn);
     this.#owner.onChange();
     return true;
   }
 
   /** Ends a waiter's reservations. */
   rest(waiter: string): void {
-    const { slots = [], onEnd = [] } = this.#reserved.get(waiter) ?? {};
+    const slots = this.#reserved.get(waiter)?.slots ?? [];
     this.#reserved.delete(waiter);
-    for (const slot of slots) this.#owner.guard.unreserve(slot);
-    for (const resolve of onEnd) resolve();
+    for (const slot of slots) this.#owner.guard.reservations.release(slot);
   }
 
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
       this.#server.blocking.unwatch(watched);
-      this.#count(watched, -1);
+      this.#owner.guard.reservations.countWaiter(watched.slot, watched.use, -1);
     }
     this.#watched.delete(waiter);
     this.rest(waiter);

@@ -1,7 +1,7 @@
 /** Which slots a transaction may lock here, and the draining of slots that are to leave (T9). */
 
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
-import { Retry } from "../errors.ts";
+import { NOT_SERVING, Retry } from "../errors.ts";
 import type { LockSet, RunRequest } from "../messages.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
@@ -78,6 +78,7 @@ export class SlotChecks {
     const { holds } = this.#routing;
     const view = this.#routing.view;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
+    if (holds.isUnconfirmed) throw new Retry(NOT_SERVING);
     this.#checkSlots(shared, open);
     this.#checkSlots(exclusive, open);
     const isWholeMoving = whole !== undefined &&
@@ -122,6 +123,7 @@ export class SlotChecks {
         if (isStable(slot)) return slot;
       }
     }
-    throw new Retry(MOVING);
+    const isLeaving = myShard.slotCount > 0 || myShard.importing.size > 0;
+    throw new Retry(isLeaving ? MOVING : UNSETTLED);
   }
 }

@@ -1,9 +1,7 @@
 /**
  * Keeps everything else away from the slots that transactions have locked (T1): ordinary
  * commands wait, the fast lane skips the slots, and their keys neither expire nor are evicted.
- *
- * A slot can also be _reserved_ for a blocked client of another node that has been woken.
- * Ordinary commands then wait for a moment, so that it gets the element, as on one server.
+ * Ordinary commands also wait for slots that are reserved for woken clients.
  */
 
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
@@ -14,6 +12,7 @@ import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Hold } from "../../../server/execution/admission_rule.ts";
+import { Reservations } from "./reservations.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -31,12 +30,10 @@ const LOCKED =
 export class SlotGuard implements Hold {
   readonly countsTowardsTimeout = true;
   readonly locks: LockTable;
+  readonly reservations: Reservations;
   readonly #server: Server;
   readonly #routing: GuardedRouting;
   readonly #isInDoubt: () => boolean;
-  readonly #reserved = new Set<number>();
-  /** How many keys of each slot blocked clients of other nodes wait to take from. */
-  readonly #awaited = new Map<number, number>();
   readonly #behindReservations = new WaitQueue("lock");
   /** The locks that the command held up last waits for; undefined for a reservation. */
   #wanted: LockSet | undefined = undefined;
@@ -52,6 +49,10 @@ export class SlotGuard implements Hold {
     this.#server = server;
     this.#routing = routing;
     this.#isInDoubt = isInDoubt;
+    this.reservations = new Reservations(server, (slot) => {
+      this.#updateAdmission(slot);
+      if (!this.reservations.has(slot)) this.#behindReservations.resumeAll();
+    });
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
       onSlots: (changed, pins) => {
@@ -70,49 +71,15 @@ export class SlotGuard implements Hold {
 
   /** Whether any command may have to wait. */
   get isAny(): boolean {
-    return this.locks.isAny || this.#reserved.size > 0;
+    return this.locks.isAny || this.reservations.isAny;
   }
 
   #isClosed(slot: number): boolean {
-    return this.locks.isLocked(slot) ||
-      this.#reserved.size > 0 && this.#reserved.has(slot);
+    return this.locks.isLocked(slot) || this.reservations.has(slot);
   }
 
   #updateAdmission(slot: number): void {
     this.#routing.closeLane(slot, this.#isClosed(slot));
-  }
-
-  /** A client that may reserve the slot begins or ends its wait for a key. */
-  countWaiter(slot: number, by: 1 | -1): void {
-    const count = (this.#awaited.get(slot) ?? 0) + by;
-    if (count === 0) this.#awaited.delete(slot);
-    else this.#awaited.set(slot, count);
-  }
-
-  /**
-   * Whether pipelines under these locks could wake such a client and then use its slot again.
-   * They cannot wait for the reservation, because the client needs their lock.
-   */
-  overtakesWaiter({ shared, exclusive }: LockSet): boolean {
-    const awaited = this.#awaited;
-    return awaited.size > 0 &&
-      shared.some((slot) => awaited.has(slot) && exclusive.includes(slot));
-  }
-
-  /** Reserves a slot; false if it is reserved already. */
-  reserve(slot: number): boolean {
-    if (this.#reserved.has(slot)) return false;
-    this.#reserved.add(slot);
-    this.#updateAdmission(slot);
-    return true;
-  }
-
-  unreserve(slot: number): void {
-    this.#reserved.delete(slot);
-    this.#updateAdmission(slot);
-    // Blocked clients come first, in their order.
-    this.#server.blocking.endPause();
-    this.#behindReservations.resumeAll();
   }
 
   /**
@@ -129,8 +96,8 @@ export class SlotGuard implements Hold {
     if (client.origin?.locks !== undefined) return false;
     if (this.isLocked(client, entry, flags, slots)) return true;
     this.#wanted = undefined;
-    return this.#reserved.size > 0 && usesData(entry) &&
-      slots.some((slot) => this.#reserved.has(slot));
+    return this.reservations.isAny && usesData(entry) &&
+      slots.some((slot) => this.reservations.isTaken(slot));
   }
 
   /** `holdsUp` without reservations. */

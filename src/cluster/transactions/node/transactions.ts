@@ -19,6 +19,7 @@ import {
   type Reply,
   REQUEST,
   type Request,
+  resultBytesOf,
 } from "../messages.ts";
 import { Waiters } from "../waiters.ts";
 import { TRANSACTION_FLOWS, Wire, type WireEvents } from "../wire.ts";
@@ -36,6 +37,8 @@ import type { OpenTrial } from "./open_trial.ts";
 import type { PipelineHold } from "./pipeline_holds.ts";
 import { PREFIXES_QUESTION } from "../key_prefixes.ts";
 import { SCRIPT_RATES_QUESTION } from "../script_rates.ts";
+import { BUFFER_ROOM_BYTES } from "../../../keyspace/mod.ts";
+import { ReplyRoom } from "../../forwarding/reply_room.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
@@ -49,6 +52,7 @@ export class Transactions {
   readonly channels: Channels;
   readonly coordinator: Coordinator;
   readonly openTrial: OpenTrial;
+  readonly replyRoom: ReplyRoom;
   readonly #server: Server;
   readonly #routing: Routing;
   readonly #onDrained: () => void;
@@ -75,6 +79,11 @@ export class Transactions {
     this.#batchMode = new BatchMode(server.process.favorThroughput);
     const detached = new DetachedExecutor(server);
     const waiters = new Waiters();
+    const bytesMax = (): number => replyBytesMax(server);
+    const replyRoom = this.replyRoom = new ReplyRoom({
+      bytesMax,
+      isShort: () => server.bufferRoom.isShort,
+    });
     const channels = this.channels = new Channels({
       self: () => routing.view.me,
       links,
@@ -93,6 +102,7 @@ export class Transactions {
         setTimer: server.setTimer,
         onWait: () => this.#batchMode.want(),
       },
+      replyRoom,
       idPrefix,
       map,
       self: () => routing.view.me,
@@ -122,6 +132,7 @@ export class Transactions {
       this.guard,
       this.#checks,
       trials,
+      { bytesMax, unsentBytes: () => this.#unsentBytes },
       onChange,
     );
     this.#resolver = new Resolver(server, participant, channels, map);
@@ -146,6 +157,12 @@ export class Transactions {
     });
   }
 
+  get #unsentBytes(): number {
+    let bytes = 0;
+    for (const { unsentBytes } of this.#sessions) bytes += unsentBytes;
+    return bytes;
+  }
+
   #newSession(node: string): Session {
     const session = new Session(this.#server, {
       guard: this.guard,
@@ -163,7 +180,13 @@ export class Transactions {
   #connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request> {
     const session = this.#newSession(this.#routing.view.me);
     session.port = {
-      send: (reply) => defer(() => events.onMessage(reply)),
+      send: (reply, onSent) =>
+        defer(() => {
+          onSent?.();
+          const substitute = onSent &&
+            events.decline!(reply.number, resultBytesOf(reply.message));
+          events.onMessage(substitute ?? reply);
+        }),
       close: () => defer(() => events.onEnd()),
     };
     return {
@@ -298,6 +321,17 @@ export class Transactions {
     this.channels.close();
     for (const session of [...this.#sessions]) session.close();
   }
+}
+
+/**
+ * A third of what the long buffers of clients may take (`BufferRoom`), because each reply is copied
+ * on its way. Without `maxmemory`, the machine's memory is the limit.
+ */
+function replyBytesMax({ config, core, engine, keyspace }: Server): number {
+  const limit = engine.memoryMax ??
+    keyspace.capacity.checkedLimit(config.values.maxmemory);
+  const freeBytes = limit - core.x.memoryCounted() - keyspace.outsideBytes;
+  return Math.floor((BUFFER_ROOM_BYTES + Math.max(0, freeBytes) / 2) / 3);
 }
 
 /** Whether another node has just left its shard's in-sync set, or lost its lease in the store. */

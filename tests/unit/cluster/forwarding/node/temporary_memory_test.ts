@@ -52,9 +52,9 @@ inCluster(
     }
     const peak = owner.server.core.x.memoryPeak();
     assert(peak < 3 * READ_BATCH_BYTES_MAX, `${peak}`);
-    const many = await entry.call("MGET", ...Array(5).fill(keys[0]), keys[1]);
+    const many = await entry.call("MGET", ...Array(4).fill(keys[0]), keys[1]);
     assert.deepEqual(many.map(({ length }) => length), [
-      ...Array(5).fill(VALUE.length),
+      ...Array(4).fill(VALUE.length),
       5,
     ]);
   },

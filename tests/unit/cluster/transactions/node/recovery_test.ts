@@ -138,7 +138,7 @@ spanning(
     patient.post("BLPOP", list, locked, 0);
     await assert.rejects(
       servers[0].call("BLPOP", list, locked, 1),
-      /exceeds the limit of 10 seconds/,
+      /BUSY .* waited too long for locked keys/,
     );
     await world.run(1000);
     await decider.start();
