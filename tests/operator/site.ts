@@ -247,7 +247,12 @@ export class Site {
         const best = shard.filter(({ liedMs }) => liedMs === undefined)
           .concat(shard)
           .reduce((one, other) => other.keptMs > one.keptMs ? other : one);
-        await this.command(best, ["CLUSTER", "FAILOVER", "TAKEOVER"]);
+        await this.command(
+          best,
+          ["CLUSTER", "FAILOVER", "TAKEOVER"],
+          "own",
+          /restart this node/i,
+        );
         if (!best.cluster?.shard.problem?.includes("Restart this node")) return;
         // It has to refuse, and its own advice comes next.
         await this.world.run(1_000);

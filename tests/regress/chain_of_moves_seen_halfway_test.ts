@@ -112,9 +112,11 @@ spanning(
   "a transaction does not find what a woken client pops",
   async (test) => {
     const { world, servers, keys: [a, b] } = test;
-    await chain(test, []);
+    for (const { machine } of servers.slice(0, 2)) {
+      world.network.setQuality(machine, servers[2].machine, { latencyMs: 15 });
+    }
     (await servers[2].connect()).post("BLPOP", a, b, 0);
-    await world.run(200);
+    await world.run(1000);
     await servers[0].call("RPUSH", a, "x");
     assert.equal(await servers[0].call("EXISTS", a, b), 0);
   },

@@ -88,7 +88,7 @@ for (
       (await master.connect()).post("SET", "b", "x".repeat(100_000));
       await untilLeads(world, replica);
       await untilLogged(world, master, /cannot write to its disk/);
-      await master.call("CLUSTER", "FAILOVER");
+      await assert.rejects(master.call("CLUSTER", "FAILOVER"), /disk-error/);
       await untilLogged(world, master, /aborted: disk-error/);
       replica.stop();
       await untilLogged(world, master, /is down.*cannot write to its disk/);

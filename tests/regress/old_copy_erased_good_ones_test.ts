@@ -260,7 +260,10 @@ Deno.test("a replica that differs is not elected, also after a restart", () =>
   simulate(async (world) => {
     const [master, replica] = await startShard(world, 1);
     shardOf(replica).setInconsistent(true);
-    await replica.call("CLUSTER", "FAILOVER", "FORCE");
+    await assert.rejects(
+      replica.call("CLUSTER", "FAILOVER", "FORCE"),
+      /damaged/,
+    );
     await untilLogged(world, replica, /Failover aborted: damaged/);
     master.kill();
     await world.run(5000);
@@ -309,7 +312,10 @@ for (const load of ["disabled", "swapdb", "flush-before-load"]) {
       await master.start();
       if (load === "flush-before-load") {
         await untilLogged(world, replica, /Restart this node to load them/);
-        await replica.call("CLUSTER", "FAILOVER", "TAKEOVER");
+        await assert.rejects(
+          replica.call("CLUSTER", "FAILOVER", "TAKEOVER"),
+          /unloaded/,
+        );
         await untilLogged(world, replica, /Failover aborted: unloaded/);
         await shutDown(world, replica);
         await replica.start();

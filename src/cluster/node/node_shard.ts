@@ -69,6 +69,8 @@ const EMPTY_PATIENCE = 4;
 const SETTLE_MS_MAX = 10_000;
 /** CLUSTER FAILOVER is given up after that, as in Redis. */
 const FAILOVER_MS_MAX = 5000;
+/** The election has so much longer to say why it has given up. */
+const REASON_MS = 250;
 
 /** Pauses between attempts to prove that a process has ended. */
 const PROOF_MS = [2, 5, 10, 20, 50, 100, 200];
@@ -407,7 +409,7 @@ export class NodeShard {
       };
       const timer = setTimeout(
         () => check(abortedText("timeout")),
-        this.#failoverMsMax(mode),
+        this.#failoverMsMax(mode) + REASON_MS,
       );
       this.#failoverChecks.add(check);
     });

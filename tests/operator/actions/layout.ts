@@ -127,7 +127,12 @@ export const layout: Subject = (site) =>
     "restore the masters": () => administer(site, "restore-masters"),
     async "promote a replica"() {
       const command = ["CLUSTER", "FAILOVER"];
-      await site.command(site.anyNode(), command, "own", /to a replica/);
+      await site.command(
+        site.anyNode(),
+        command,
+        "own",
+        /to a replica|Failover aborted/,
+      );
       await site.world.run(500);
     },
   };
