@@ -12,10 +12,16 @@ import { PAGE_BYTES } from "./size_classes";
 /** A query or reply of this length may have to wait for room, and such a reply may be shared. */
 export const LONG_BUFFER_BYTES: u32 = 256 * 1024;
 
+/** The room for a reply in a full server, and the share of the unused memory that adds to it. */
+export const REPLY_ROOM_BYTES_MIN: f64 = 64 * 1024 * 1024;
+const REPLY_FREE_SHARE: f64 = 0.5;
+
 /** The temporary memory that the machine has room for beside the data. More than this counts. */
 let uncountedBytesMax: u64 = u64.MAX_VALUE;
 /** The temporary memory from which the host decides who may take more. */
 let tightBytes: u64 = u64.MAX_VALUE;
+/** The counted memory that data may take in the core. */
+let dataBytesMax: f64 = Infinity;
 
 /** `resizeBuffer` for a temporary block, which no other function may resize. */
 export function resizeTemporary(ptr: u32, bytes: u32): u32 {
@@ -30,6 +36,15 @@ export function resizeTemporary(ptr: u32, bytes: u32): u32 {
 export function temporaryLimits(uncounted: f64, tight: f64): void {
   uncountedBytesMax = <u64>uncounted;
   tightBytes = <u64>tight;
+}
+
+export function temporarySetDataMax(bytes: f64): void {
+  dataBytesMax = bytes;
+}
+
+/** The bytes that the replies of one read, or of one transaction, may take beside one value. */
+export function replyRoomBytes(): f64 {
+  return REPLY_ROOM_BYTES_MIN + max<f64>(dataBytesMax - memoryCounted(), 0) * REPLY_FREE_SHARE;
 }
 
 // @ts-ignore: decorator

@@ -13,11 +13,14 @@
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { hasChangedKeys, observedCount } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
+import { surplusBeginKernel, surplusEnd } from "../keyspace/cold_surplus";
+import { coldDropSurplus } from "../keyspace/cold_surplus_drop";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { snapshotOn } from "../keyspace/snapshot";
 import { snapshotSetReading } from "../keyspace/snapshot_reading";
+import { frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
-import { outputFlags, outputRecover, outputSelect, outputSelected, outputTruncate, outputWritten } from "../resp/output";
+import { outputBound, outputSelect, outputSelected, outputTruncate, outputUnbound, outputWritten } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
 import {
   aheadEnd,
@@ -168,21 +171,35 @@ export function laneReset(): void {
 let kernelReplyStart: u32 = 0;
 let kernelHits: f64 = 0;
 let kernelMisses: f64 = 0;
-/** Whether the output had dropped no bytes then. */
-let wasOutputWhole: bool = false;
 
-/** A reply that finds no memory is left to the handler, for which keys can be demoted. */
-function runReadingAboveTier(kernel: Kernel): bool {
-  if (!kernel.run()) return false;
-  if (!wasOutputWhole || !outputRecover(kernelReplyStart)) return true;
-  lookupsSet(kernelHits, kernelMisses);
+/** A kernel with more arguments may repeat a value so often that its reply needs a bound. */
+const FEW_ARGUMENTS: u32 = 4;
+/** After so many bytes of replies, the reads of a transaction are left to handlers, which bound them together. */
+const UNBOUNDED_BYTES_MAX: u32 = 32 << 20;
+
+// @ts-ignore: decorator
+@inline
+function mayFollow(written: u32, kernel: u32): bool {
+  return written <= UNBOUNDED_BYTES_MAX || !kernelAt(kernel).isReading || refuse(DETOUR_DECLINED);
+}
+
+/** A reply that finds no room is left to the handler, for which keys can be demoted. */
+function runReadingBounded(kernel: Kernel): bool {
+  if (hasFetchedTooMuch()) return false;
+  const output = outputSelected();
+  const lookupHits = hits;
+  const lookupMisses = misses;
+  const start = outputBound(u32.MAX_VALUE);
+  const hasRun = kernel.run();
+  if (!outputUnbound(output, start)) return hasRun;
+  lookupsSet(lookupHits, lookupMisses);
   return false;
 }
 
 // @ts-ignore: decorator
 @inline
 function runReading(kernel: Kernel): bool {
-  return tierOn ? runReadingAboveTier(kernel) : !hasFetchedTooMuch() && kernel.run();
+  return tierOn || coldOn || frameArgc > FEW_ARGUMENTS ? runReadingBounded(kernel) : kernel.run();
 }
 
 function runReadingInSnapshot(kernel: Kernel): bool {
@@ -201,12 +218,23 @@ export function laneRun(number: u32): bool {
 // @ts-ignore: decorator
 @inline
 function runKernel(kernel: Kernel): bool {
-  if (coldOn || tierOn) {
-    kernelReplyStart = outputWritten();
-    kernelHits = hits;
-    kernelMisses = misses;
-    wasOutputWhole = outputFlags(outputSelected()) == 0;
-  }
+  return coldOn || tierOn ? runAboveLowerTier(kernel) : runPlain(kernel);
+}
+
+function runAboveLowerTier(kernel: Kernel): bool {
+  coldDropSurplus();
+  kernelReplyStart = outputWritten();
+  kernelHits = hits;
+  kernelMisses = misses;
+  surplusBeginKernel();
+  const hasRun = runPlain(kernel);
+  surplusEnd();
+  return hasRun;
+}
+
+// @ts-ignore: decorator
+@inline
+function runPlain(kernel: Kernel): bool {
   if (kernel.isReading) return snapshotOn ? runReadingInSnapshot(kernel) : runReading(kernel);
   // Kernels keep clear of the limit, but a table that doubles may not.
   memoryCap(CAP_DATA);
@@ -236,7 +264,7 @@ export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
   laneMode(database, flags);
   // Its RESP is gone.
   laneCommandSet(0, 0);
-  const hasRun = laneRun(kernel);
+  const hasRun = mayFollow(outputWritten(), kernel) && laneRun(kernel);
   laneHashForget();
   return hasRun;
 }
@@ -249,7 +277,8 @@ export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
   snapshotSetReading(false);
-  if (wasOutputWhole) outputRecover(kernelReplyStart);
+  surplusEnd();
+  outputUnbound(outputSelected(), kernelReplyStart);
   outputTruncate(outputSelected(), kernelReplyStart);
   lookupsSet(kernelHits, kernelMisses);
   laneHashForget();
@@ -306,7 +335,7 @@ function advance(): i32 {
     if (left != 0 && argc > 1) lookAhead(input, left);
     const id = nameFind();
     const kernel = foundKernel;
-    const hasRun = id >= 0 && kernel != 0 && laneRun(kernel);
+    const hasRun = id >= 0 && kernel != 0 && mayFollow(written, kernel) && laneRun(kernel);
     laneHashForget();
     if (id < 0) return NEXT_UNKNOWN;
     if (!hasRun) return kernel == 0 ? id : afterRefusal(id, kernel);

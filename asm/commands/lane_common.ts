@@ -3,7 +3,7 @@
  * there is memory for what they add, and how they look at keys.
  */
 import { memoryNearLimit } from "../base/memory";
-import { countedBytes } from "../base/temporary";
+import { countedBytes, temporarySetDataMax } from "../base/temporary";
 import { parsedI64, parseI64, writeI64 } from "../base/number";
 import { keyHash } from "../keyspace/key_hash";
 import { countLookup, findHashed } from "../keyspace/keyspace";
@@ -59,6 +59,7 @@ export function laneCommandLength(): u32 {
 /** `maxmemory` in bytes, 0 for none. */
 export function laneMemoryMax(bytes: u64): void {
   memoryMax = bytes;
+  temporarySetDataMax(bytes == 0 ? Infinity : <f64>bytes);
 }
 
 /** Whether somebody listens to generic keyspace events, such as that of an expiry being set. */

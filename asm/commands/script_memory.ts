@@ -6,8 +6,7 @@
 import { bufferLength, bufferSpare } from "../base/buffer";
 import { memoryDirty } from "../base/decay";
 import { usedBytes } from "../base/memory";
-import { coldOn } from "../keyspace/cold";
-import { coldDropSurplus } from "../keyspace/cold_fetch";
+import { coldDropSurplus } from "../keyspace/cold_surplus_drop";
 import { effectsJoinDeletions } from "../keyspace/effects_join";
 import { effectsAreLarge, effectsBytes, effectsSpare } from "../keyspace/effects_log";
 import { hasSlots } from "../keyspace/key_hash";
@@ -74,7 +73,7 @@ function releaseOutgrown(): void {
  * so. Its effects begin at `effectsMark`.
  */
 export function scriptMakeRoom(effectsMark: u32): bool {
-  if (coldOn) coldDropSurplus();
+  coldDropSurplus();
   if (!undoOpen) return true;
   // A slot's effects may have to be told apart.
   if (effectsAreLarge() && !hasSlots) effectsJoinDeletions(effectsMark);

@@ -1,7 +1,6 @@
 /** Keys on their way from the store into memory, and out of it. */
-import { bufferData, bufferFree, bufferLength } from "../base/buffer";
-import { alloc, free, memoryUsed, usableSize } from "../base/memory";
-import { pagesBytes, pagesEvictOne } from "../paged/evict";
+import { alloc, free, heapBytes, memoryUsed, usableSize } from "../base/memory";
+import { memoryIsOverBudget, pagesBytes, pagesEvictOne } from "../paged/evict";
 import { pagedHasFrames, pagedUnload } from "../paged/value";
 import { RDB_STRING } from "../rdb/layout";
 import { problem } from "../rdb/problem";
@@ -13,10 +12,10 @@ import { nowMs } from "./clock";
 import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spaceOf } from "./cold";
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
-import { Surplus, surplus, SURPLUS_BYTES, surplusDropDeleted, surplusNote } from "./cold_surplus";
+import { surplusNote } from "./cold_surplus";
 import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
 import { databaseCold, databaseDict } from "./database";
-import { keysFind, keysLocate, keysScan } from "./database_keys";
+import { keysFind, keysScan } from "./database_keys";
 import {
   entryExpires,
   entryIsPaged,
@@ -35,7 +34,7 @@ import { fieldExpiresWhen } from "./field_expires";
 import { keyHash } from "./key_hash";
 import { probationAdd, probationDb, probationTake } from "./probation";
 import { dirtyAdd, touchedKey } from "./touched";
-import { UNDO_DISCARDED, undoOpen, undoPlace, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
+import { UNDO_DISCARDED, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
 import { nameBytes, nameNew } from "./undo_names";
 
 /**
@@ -69,7 +68,7 @@ const KEEP_BYTES: u32 = 65536;
 /** Where a value is put, and a key of the store. */
 let room: u32 = 0;
 let keyRoom: u32 = 0;
-let isFetching: bool = false;
+export let isFetching: bool = false;
 
 function roomOf(block: u32, bytes: u32): u32 {
   if (block != 0 && usableSize(block) >= bytes) return block;
@@ -126,6 +125,7 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   if (bytes < 0) return false;
   isFetching = true;
   const wasOpen = undoSuspend();
+  const before = heapBytes();
   const entry = arrive(db, key, length, <u32>bytes);
   undoResume(wasOpen);
   if (entry == 0) fail();
@@ -133,7 +133,7 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   coldCount(cold, key, length, -1, entryExpires(entry));
   // A paged value would take its cached pages with it.
   if (!entryIsPaged(entry)) probationAdd(db, entry, keyHash(key, length));
-  surplusNote(db, entry, keyHash(key, length));
+  if (memoryIsOverBudget()) surplusNote(db, entry, keyHash(key, length), heapBytes() - before);
   trimRoom();
   return true;
 }
@@ -307,7 +307,7 @@ export function coldEvict(
 }
 
 /** Whether the store has all of the entry, its expiry after `horizonMs` included. */
-function mayLeave(entry: u32, horizonMs: f64): bool {
+export function mayLeave(entry: u32, horizonMs: f64): bool {
   if (isDirty(entry)) return false;
   if (entryIsPaged(entry) && pagedHasFrames(valuePtr(entry))) return false;
   if (entryExpires(entry) && <f64>entryWhen(entry) <= horizonMs) return false;
@@ -353,19 +353,4 @@ export function coldDrop(db: u32, entry: u32): void {
   takeOut(db, entry);
   if (entryIsPaged(entry)) pagedUnload(valuePtr(entry));
   entryFree(entry);
-}
-
-/** Takes the keys of cold_surplus.ts out of memory that are unchanged or deleted. The caller must hold no entry. */
-export function coldDropSurplus(): void {
-  if (bufferLength(surplus) == 0) return;
-  const wasOpen = undoSuspend();
-  for (let offset: u32 = 0; offset < bufferLength(surplus); offset += SURPLUS_BYTES) {
-    const noted = changetype<Surplus>(bufferData(surplus) + offset);
-    // A later record of the undo log may refer to a value that no write has marked.
-    if (noted.place != undoPlace() || !keysLocate(databaseDict(noted.db), noted.entry, noted.hash)) continue;
-    if (mayLeave(noted.entry, <f64>nowMs)) coldDrop(noted.db, noted.entry);
-  }
-  if (wasOpen) surplusDropDeleted();
-  undoResume(wasOpen);
-  bufferFree(surplus);
 }

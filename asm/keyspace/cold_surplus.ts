@@ -1,15 +1,18 @@
 /**
- * Keys that were fetched while memory was beyond its budget. Eviction runs between commands,
- * so a script, a transaction or a query that reads many keys drops these as it goes.
+ * Keys that were fetched, from the LSM store or the second tier, while memory was beyond its
+ * budget. Eviction and demotion run between commands, so a script, a transaction, a query or a
+ * command with many keys drops these as it goes (cold_surplus_drop.ts). A command that has to
+ * hold too many is refused.
  *
  * As in the eviction pool, an entry is followed only if its bucket still holds it.
  */
-import { BUFFER_BYTES, bufferData, bufferLength, bufferReserve, bufferTake } from "../base/buffer";
-import { memoryIsOverBudget } from "../paged/evict";
+import { BUFFER_BYTES, bufferData, bufferFree, bufferLength, bufferReserve, bufferTake } from "../base/buffer";
 import { INTEGER_MAP_BYTES, IntegerMap, mapClear, mapGet, mapPut, mapReserve } from "../structures/integer_map";
+import { hostFailed } from "../tier/host";
 import { entryExpires, entryKey, entryKeyLength } from "./entry";
 import { entryFreeNow } from "./entry_value";
-import { UNDO_DISCARDED, UNDO_RECORD_BYTES, UNDO_REMOVED, undoLog, undoPlace, UndoRecord } from "./undo";
+import { dirty } from "./touched";
+import { UNDO_DISCARDED, UNDO_RECORD_BYTES, UNDO_REMOVED, undoLog, undoOpen, undoPlace, UndoRecord } from "./undo";
 import { nameBytes, nameNew, namesJoin } from "./undo_names";
 
 /** A fetched entry, and the place of the undo log at that time. */
@@ -25,14 +28,76 @@ export const SURPLUS_BYTES: u32 = 24;
 
 export const surplus: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 
-/** Called for each entry that has been fetched. */
-export function surplusNote(db: u32, entry: u32, hash: u64): void {
-  if (!memoryIsOverBudget() || !bufferReserve(surplus, SURPLUS_BYTES)) return;
+/** What a command may hold of such keys. A few of any size are allowed, as `RENAME` or `BITOP` need them. */
+const HELD_BYTES_MAX: f64 = 64 * 1024 * 1024;
+const UNLIMITED_KEYS: u32 = 8;
+/** The same for a kernel, which is then aborted. Its handler may drop them as it goes. */
+const KERNEL_HELD_BYTES_MAX: f64 = 2 * 1024 * 1024;
+
+/** What the running command may hold, and whether it holds no entry when it looks up the next. */
+let heldBytesMax: f64 = Infinity;
+export let holdsOneKey: bool = false;
+let isRefused: bool = false;
+/** The count of changes when it began, and what it has fetched and not dropped since. */
+let startDirty: f64 = 0;
+let heldBytes: f64 = 0;
+let heldKeys: u32 = 0;
+
+/** A handler begins. `surplusEnd` must follow. */
+// @ts-ignore: decorator
+@inline
+export function surplusBegin(mayRefuse: bool, oneKey: bool): void {
+  heldBytesMax = mayRefuse ? HELD_BYTES_MAX : Infinity;
+  holdsOneKey = oneKey;
+  startDirty = dirty;
+  heldBytes = 0;
+  heldKeys = 0;
+}
+
+/** The same for a kernel. */
+// @ts-ignore: decorator
+@inline
+export function surplusBeginKernel(): void {
+  surplusBegin(false, false);
+  heldBytesMax = KERNEL_HELD_BYTES_MAX;
+}
+
+/** Returns whether a lookup has thrown because the command held too much. */
+// @ts-ignore: decorator
+@inline
+export function surplusEnd(): bool {
+  const wasRefused = isRefused;
+  heldBytesMax = Infinity;
+  holdsOneKey = isRefused = false;
+  return wasRefused;
+}
+
+/** If the command may fetch no more, throws as a fetch does that finds no memory. */
+export function surplusCheck(): void {
+  if (heldKeys <= UNLIMITED_KEYS || heldBytes <= heldBytesMax) return;
+  // A write that cannot be rolled back must run to its end.
+  if (dirty != startDirty && !undoOpen) return;
+  isRefused = true;
+  hostFailed();
+}
+
+/** Notes an entry that has added `bytes` to the heap. */
+export function surplusNote(db: u32, entry: u32, hash: u64, bytes: f64): void {
+  if (!bufferReserve(surplus, SURPLUS_BYTES)) return;
+  heldBytes += bytes;
+  heldKeys++;
   const noted = changetype<Surplus>(bufferTake(surplus, SURPLUS_BYTES));
   noted.hash = hash;
   noted.entry = entry;
   noted.db = db;
   noted.place = undoPlace();
+}
+
+/** Empties the list, after a drop that has freed so many bytes. */
+export function surplusForget(freedBytes: f64): void {
+  // The undo log keeps the values that were replaced or deleted.
+  heldBytes = undoOpen ? heldBytes - freedBytes : 0;
+  bufferFree(surplus);
 }
 
 /** The records that remove entries which the store has, by entry. */

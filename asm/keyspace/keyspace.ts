@@ -20,6 +20,7 @@ import {
   unbury,
 } from "./cold";
 import { coldHasWhole, fetch } from "./cold_fetch";
+import { surplusBeforeFetch } from "./cold_surplus_drop";
 import { databaseCold, databaseDict, databaseExpires } from "./database";
 import { detach } from "./attach";
 import {
@@ -157,9 +158,10 @@ export function findHashed(
 
 /** A key that is not in the first tier: promoted, if the second has it. */
 function findInTier(db: u32, key: u32, length: u32, hash: u64): u32 {
-  if (tierFind(db, key, length, hash) == 0) return 0;
+  surplusBeforeFetch();
+  const entry = tierFind(db, key, length, hash);
   lastHash = hash;
-  return keysFind(databaseDict(db), key, length, hash);
+  return entry == 0 ? 0 : keysFind(databaseDict(db), key, length, hash);
 }
 
 /** Whether the last `find` that found nothing knows that the store has no such key, either. */
@@ -170,6 +172,7 @@ function findCold(db: u32, key: u32, length: u32, hash: u64): u32 {
   const cold = databaseCold(db);
   if (isStored(cold)) {
     if (isBuried(cold, key, length, hash)) return 0;
+    surplusBeforeFetch();
     if (fetch(db, key, length)) {
       lastHash = hash;
       return keysFind(databaseDict(db), key, length, hash);

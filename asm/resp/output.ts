@@ -9,10 +9,14 @@
  *                       it in `cursor`
  *   +16  u32  limit     most bytes to hold, 0 = as many as memory has
  *   +20  u32  flags     OUTPUT_* below
+ *   +24  u32  bound     the length from which a read's reply is checked; 0 = none
+ *   +28  u32  base      the length before the outermost command
+ *   +32  u32  exempt    the longest string of that reply; NOT_EXEMPT if none may exceed the room
  *
  * One output is current; replies go there, or nowhere while none is. When it
  * cannot grow, a flag is set and all further bytes are dropped, so a handler
- * never has to look; the caller closes the client.
+ * never has to look; the caller closes the client. The reply of a read is
+ * bounded (`outputBound`), and the caller replaces it with an error instead.
  *
  * Positions are counted from `head`, not from the block: what lies before a
  * position may move in the block without changing it. Owner: the client's.
@@ -20,15 +24,17 @@
  * taken with `outputTake`.
  */
 import { alloc, free, usableSize } from "../base/memory";
-import { resizeTemporary } from "../base/temporary";
+import { REPLY_ROOM_BYTES_MIN, replyRoomBytes, resizeTemporary } from "../base/temporary";
 import { bytesCopy } from "../base/bytes";
 
 /** Bytes were dropped: memory ran out. */
 export const OUTPUT_OUT_OF_MEMORY: u32 = 1;
 /** Bytes were dropped: the output's limit was reached. */
 export const OUTPUT_OVER_LIMIT: u32 = 2;
+/** Bytes were dropped: a bounded reply has exceeded its room. */
+const OUTPUT_OVER_BOUND: u32 = 4;
 
-const OUTPUT_BYTES: u32 = 24;
+const OUTPUT_BYTES: u32 = 36;
 /** A size class that is no power of two: blocks spread over the caches. */
 const CAPACITY_MIN: u32 = 1280;
 /** A larger block is given back when its bytes have been sent. */
@@ -44,6 +50,13 @@ const HEAD = 8;
 const TAIL = 12;
 const LIMIT = 16;
 const FLAGS = 20;
+const BOUND = 24;
+const BASE = 28;
+const EXEMPT = 32;
+
+const NOT_EXEMPT: u32 = u32.MAX_VALUE;
+/** A reply this short is never refused: the error would be as long. */
+const SHORT_REPLY_BYTES: u32 = 128;
 
 let current: u32 = 0;
 /** Address of the next byte to be written. */
@@ -73,6 +86,13 @@ function reload(): void {
   roomEnd = load<u32>(current, FLAGS) != 0
     ? cursor
     : block + load<u32>(current, CAPACITY);
+  if (load<u32>(current, BOUND) != 0) endRoomAtBound();
+}
+
+/** Makes the write that passes the bound call `grow`, whatever the capacity. */
+function endRoomAtBound(): void {
+  const left = max<i64>(<i64>load<u32>(current, BOUND) - <i64>outputWritten(), 0);
+  if (left < <i64>(roomEnd - cursor)) roomEnd = cursor + <u32>left;
 }
 
 /** A new, empty output; 0 when memory runs out. */
@@ -170,6 +190,62 @@ export function outputRecover(length: u32): bool {
 }
 
 /**
+ * Bounds the reply that begins in the current output, until `outputUnbound`. Together with the
+ * replies after `base` it may take `replyRoomBytes`, and one string more. Returns where it begins.
+ */
+export function outputBound(base: u32): u32 {
+  if (current == 0) return 0;
+  const start = outputWritten();
+  // Bytes that were dropped before cannot be recovered.
+  if (load<u32>(current, FLAGS) != 0) return start;
+  base = min<u32>(base, start);
+  store<u32>(current, base, BASE);
+  store<u32>(current, outputIsSpent(start - base) ? NOT_EXEMPT : 0, EXEMPT);
+  store<u32>(current, <u32>max<f64>(<f64>base + REPLY_ROOM_BYTES_MIN, <f64>start + SHORT_REPLY_BYTES), BOUND);
+  endRoomAtBound();
+  return start;
+}
+
+/** Whether replies of so many bytes leave no room for more. */
+export function outputIsSpent(bytes: u32): bool {
+  return <f64>bytes > REPLY_ROOM_BYTES_MIN && <f64>bytes > replyRoomBytes();
+}
+
+/** Ends the bound. If the reply has exceeded it or the heap, takes back all after `start` and returns true. */
+export function outputUnbound(output: u32, start: u32): bool {
+  if (output == 0 || load<u32>(output, BOUND) == 0) return false;
+  store<u32>(output, 0, BOUND);
+  const flags = load<u32>(output, FLAGS);
+  if (flags == 0 || (flags & OUTPUT_OVER_LIMIT) != 0) return false;
+  store<u32>(output, load<u32>(output, HEAD) + start, TAIL);
+  store<u32>(output, 0, FLAGS);
+  if (start == 0) outputClear(output);
+  else if (output == current) reload();
+  return true;
+}
+
+/** Whether the current output may be `wanted` bytes long by a write of `bytes`. Moves its bound. */
+function extendBound(wanted: f64, bytes: u32): bool {
+  let exempt = load<u32>(current, EXEMPT);
+  if (exempt == NOT_EXEMPT) exempt = 0;
+  else store<u32>(current, exempt = min<u32>(max<u32>(exempt, bytes), NOT_EXEMPT - 1), EXEMPT);
+  const bound = <f64>load<u32>(current, BASE) + replyRoomBytes() + <f64>exempt;
+  store<u32>(current, <u32>min<f64>(bound, <f64>CAPACITY_MAX), BOUND);
+  return wanted <= bound;
+}
+
+/** At least so many bytes will follow in short pieces. Sets the flag at once that they would set. */
+export function outputExpect(bytes: f64): void {
+  if (current == 0 || load<u32>(current, FLAGS) != 0) return;
+  const wanted = <f64>outputWritten() + bytes;
+  const limit = load<u32>(current, LIMIT);
+  const bound = load<u32>(current, BOUND);
+  if (limit != 0 && wanted > <f64>limit) overflow(OUTPUT_OVER_LIMIT);
+  else if (wanted > <f64>CAPACITY_MAX) overflow(OUTPUT_OUT_OF_MEMORY);
+  else if (bound != 0 && wanted > <f64>bound && !extendBound(wanted, 0)) overflow(OUTPUT_OVER_BOUND);
+}
+
+/**
  * Detaches an output's block, to be sent while new replies gather in another:
  * the caller gives it to `free`. Its bytes are at `outputTakenStart`,
  * `outputTakenLength` of them. 0 when there is nothing to send.
@@ -258,6 +334,13 @@ function grow(bytes: u32): bool {
   const limit = load<u32>(current, LIMIT);
   if (limit != 0 && wanted > <u64> limit) return overflow(OUTPUT_OVER_LIMIT);
   if (wanted > CAPACITY_MAX) return overflow(OUTPUT_OUT_OF_MEMORY);
+  const bound = load<u32>(current, BOUND);
+  if (bound != 0 && wanted > <u64> bound && !extendBound(<f64> wanted, bytes)) return overflow(OUTPUT_OVER_BOUND);
+  // The room may have ended at a bound, before the block does.
+  if (<u64> head + wanted <= <u64> load<u32>(current, CAPACITY)) {
+    reload();
+    return true;
+  }
   if (head != 0) {
     memory.copy(block, block + head, length);
     store<u32>(current, 0, HEAD);

@@ -4,9 +4,10 @@
  * (balance.ts), from the list of arrivals kept here.
  */
 import { isSecondFull, MARK_UNCHANGED, RECORD_BYTES_MAX } from "./state";
-import { CAP_DATA, memoryCap, memoryRecap, memoryUncap } from "../base/memory";
+import { CAP_DATA, heapBytes, memoryCap, memoryRecap, memoryUncap } from "../base/memory";
 import { attach } from "../keyspace/attach";
 import { expiryMs } from "../keyspace/clock";
+import { surplusNote } from "../keyspace/cold_surplus";
 import { databaseDict } from "../keyspace/database";
 import { entryKey, entryKeyLength, entrySetMarks } from "../keyspace/entry";
 import { epochKeep } from "../keyspace/epochs";
@@ -16,6 +17,7 @@ import { snapshotKeep, snapshotOn } from "../keyspace/snapshot";
 import { undoResume, undoSuspend } from "../keyspace/undo";
 import { pagingIsOn } from "../paged/value";
 import { entryIsSet } from "../types/set/tag";
+import { pressureBytes } from "./budget";
 import { hostFailed } from "./host";
 import { hashSlotOf, tableOf, tierOf, tierRemove, tierTrim } from "./keys";
 import { memoSetOwner, memosEnd } from "./packing";
@@ -32,13 +34,18 @@ export class Arrival {
   db: u32;
 }
 
-/** Further keys of a command stay in the first tier. */
+/**
+ * Further keys of a command stay in the first tier. At the memory limit they are surplus instead
+ * (keyspace/cold_surplus.ts), as are those after so many bytes.
+ */
 const ARRIVALS_MAX: u32 = 256;
+const ARRIVED_BYTES_MAX: f64 = INVARIANTS ? 1024 : 1024 * 1024;
 /** The result of a promotion for which there was no memory. */
 export const PROMOTION_FAILED: u32 = 1;
 
 const arrivals: u32 = <u32>memory.data(ARRIVALS_MAX * 16, 8);
 export let arrivalCount: u32 = 0;
+let arrivedBytes: f64 = 0;
 const found: u32 = <u32>memory.data(RECORD_BYTES_MAX, 8);
 let promotions: f64 = 0;
 
@@ -91,20 +98,29 @@ function promote(db: u32, key: u32, length: u32, hash: u64): u32 {
 /** The entry of a key that the first tier does not have, or 0. Throws when out of memory. */
 export function tierFind(db: u32, key: u32, length: u32, hash: u64): u32 {
   const memosBefore = memosEnd;
+  const before = heapBytes();
   // An empty key may have any address.
   const entry = promote(db, length == 0 ? found : key, length, hash);
   if (entry == 0) return 0;
   if (entry == PROMOTION_FAILED) hostFailed();
-  if (arrivalCount == ARRIVALS_MAX) tierTrim(tierOf(databaseDict(db)), hash);
-  else {
+  const bytes = heapBytes() - before;
+  if (arrivalCount == 0) arrivedBytes = 0;
+  const isFull = arrivalCount == ARRIVALS_MAX;
+  const isSurplus = (isFull || arrivedBytes > ARRIVED_BYTES_MAX) && pressureBytes() > 0;
+  if (isSurplus || isFull) {
+    tierTrim(tierOf(databaseDict(db)), hash);
+    if (!isSurplus) return entry;
+    surplusNote(db, entry, hash, bytes);
+  } else {
     const arrival = changetype<Arrival>(arrivals + (arrivalCount++ << 4));
     arrival.hash = hash;
     arrival.entry = entry;
     arrival.db = db;
-    // Changes are marked only while paging is on (keyspace/touched.ts). A snapshot may have unpacked others.
-    if (pagingIsOn) entrySetMarks(entry, MARK_UNCHANGED);
-    if (memosEnd > memosBefore && !snapshotOn) memoSetOwner(entry, hash);
+    arrivedBytes += bytes;
   }
+  // Changes are marked only while paging is on (keyspace/touched.ts). A snapshot may have unpacked others.
+  if (pagingIsOn) entrySetMarks(entry, MARK_UNCHANGED);
+  if (memosEnd > memosBefore && !snapshotOn) memoSetOwner(entry, hash);
   return entry;
 }
 

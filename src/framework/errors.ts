@@ -13,6 +13,10 @@ export const OUT_OF_RANGE = "ERR index out of range";
 export const DB_OUT_OF_RANGE = "ERR DB index is out of range";
 export const OUT_OF_MEMORY =
   "OOM command not allowed when used memory > 'maxmemory'.";
+export const REPLY_TOO_LARGE =
+  "OOM the reply is too large for the free memory, ask for less at a time";
+export const TOO_MANY_COLD_KEYS =
+  "OOM the values of the command's keys do not fit in memory together, use fewer keys at a time";
 export const OUT_OF_DISK =
   "OOM command not allowed when used disk space > 'lsm-max-disk'.";
 export const WHOLE_VALUE_TOO_LARGE =

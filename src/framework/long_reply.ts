@@ -13,6 +13,17 @@ export function writeLongReply(call: Call, write: () => void): void {
   }
 }
 
+/** The bytes of an empty bulk string. */
+const ELEMENT_BYTES_MIN = 6;
+
+/** Writes a reply of `count` random elements. If so many cannot fit, it is cut off before the first is drawn. */
+export function writeDraws(call: Call, count: number, write: () => void): void {
+  writeLongReply(call, () => {
+    call.x.outputExpect(count * ELEMENT_BYTES_MIN);
+    if (!isReplyCut(call)) write();
+  });
+}
+
 /** Whether anything more would be dropped: the reply was cut off, or nobody gets it. */
 export function isReplyCut({ x }: Call): boolean {
   const output = x.outputSelected();

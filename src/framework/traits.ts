@@ -124,6 +124,10 @@ export interface Traits {
   readonly removes: "all keys" | "foreign keys" | undefined;
   /** It reads further keys through SORT's patterns. */
   readonly followsPatterns: boolean;
+  /** It has finished with each key when it looks up the next, so keys that it has fetched can leave again. */
+  readonly holdsOneKey: boolean;
+  /** It replies with as many random elements as it is asked for, however few there are. */
+  readonly drawsElements: boolean;
   /** It sends keys to another server. */
   readonly transfersKeys: boolean;
   /** It waits for all such transfers: it may reach any key, or forbid deleting one. */
@@ -206,6 +210,8 @@ export const DEFAULT_TRAITS: Traits = {
   usesAllDatabases: false,
   removes: undefined,
   followsPatterns: false,
+  holdsOneKey: false,
+  drawsElements: false,
   transfersKeys: false,
   awaitsTransfers: false,
   argumentsPerKey: 0,

@@ -22,7 +22,11 @@ export const del: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
-  traits: { ...perKey(1, "sum"), inStream: { isAbsolute: () => true } },
+  traits: {
+    holdsOneKey: true,
+    ...perKey(1, "sum"),
+    inStream: { isAbsolute: () => true },
+  },
   handler: delHandler,
 };
 
@@ -39,7 +43,11 @@ export const unlink: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RM", "delete")],
   arguments: [key("key", MULTIPLE)],
-  traits: { ...perKey(1, "sum"), inStream: { isAbsolute: () => true } },
+  traits: {
+    holdsOneKey: true,
+    ...perKey(1, "sum"),
+    inStream: { isAbsolute: () => true },
+  },
   handler: unlinkHandler,
 };
 
@@ -57,7 +65,7 @@ export const exists: CommandSpec = {
   history: [["3.0.3", "Takes several keys."]],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
-  traits: { forwarding: inGroups(1, "sum") },
+  traits: { holdsOneKey: true, forwarding: inGroups(1, "sum") },
   handler: existsHandler,
 };
 
@@ -74,7 +82,11 @@ export const touch: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
-  traits: { ignoresNoTouch: true, forwarding: inGroups(1, "sum") },
+  traits: {
+    holdsOneKey: true,
+    ignoresNoTouch: true,
+    forwarding: inGroups(1, "sum"),
+  },
   handler: touchHandler,
 };
 

@@ -21,6 +21,7 @@ export const watch: CommandSpec = {
   keys: [keyRange(1, -1, 1, "RO")],
   arguments: [key("key", MULTIPLE)],
   traits: {
+    holdsOneKey: true,
     isNeverQueued: true,
     watch: "begins",
     keeps: { what: "names", from: 1 },

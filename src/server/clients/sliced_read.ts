@@ -58,19 +58,24 @@ class SlicedRead implements SlicedWork {
     call.nowMs = turns.nowMs;
     x.outputSelect(this.#output);
     x.replySetProtocol(this.#protocol);
+    const start = x.outputBound(0);
+    let ending: Ending | undefined;
+    let isTooLarge: boolean;
     try {
       writeLongReply(call, () => {
         hasMore = runSlice(clock, step);
         while (hasMore && queries.usedBytes > bytesMax) hasMore = step();
       });
-      return hasMore ? undefined : () => this.#reply();
+      if (!hasMore) ending = () => this.#reply();
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      return failure(error.message);
+      ending = failure(error.message);
     } finally {
+      isTooLarge = x.outputUnbound(this.#output, start) !== 0;
       x.outputSelect(selected);
       x.replySetProtocol(protocol);
     }
+    return isTooLarge ? failure(errors.REPLY_TOO_LARGE) : ending;
   }
 
   resume(): Ending | undefined {

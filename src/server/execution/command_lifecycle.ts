@@ -130,6 +130,7 @@ export class CommandLifecycle implements Executor {
     this.#turns.closeEffects(client);
     effects.beginTransaction();
     client.port.beginReply();
+    this.invoker.beginTransaction();
     this.#tracking.begin(client);
     let next: number;
     while ((next = core.laneResume(client.db, mode)) !== NEXT_COMMITTED) {

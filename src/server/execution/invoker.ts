@@ -1,6 +1,10 @@
 /**
  * Runs a command's handler: within the memory that the command may take, with its
  * effects recorded, and again if memory ran out and some could be freed.
+ *
+ * Whatever the source of a command, its two bounds are set here: on the keys that it fetches
+ * beyond the memory limit (asm/keyspace/cold_surplus.ts), and on the reply of a read
+ * (asm/resp/output.ts). The reply of a write is never refused, as it may have the only copy of a value.
  */
 
 import { isStackOverflow } from "../../base/engine_limits.ts";
@@ -8,6 +12,8 @@ import type { Call } from "../../framework/call.ts";
 import { propagate } from "../../framework/propagation.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
+import { FrameArguments } from "../../framework/frame_arguments.ts";
+import { getKeys } from "../../framework/key_positions.ts";
 import type { Services } from "../../framework/services.ts";
 import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import {
@@ -30,6 +36,9 @@ const MAY_REPLICATE = FLAG_BITS.may_replicate;
 const HEAP = 0;
 const TIER = 1;
 const DISK = 2;
+
+/** The base of a reply that is no part of a transaction's. */
+const NO_BASE = 2 ** 32 - 1;
 
 /** A run of a handler, as needed to repeat it. */
 interface Attempt {
@@ -56,6 +65,15 @@ function isReadingOnly({ flagBits, traits }: CommandEntry): boolean {
     traits.script === undefined;
 }
 
+/** Whether the command in the frame reads one key, and no part of it more than once. */
+function isPlainRead({ core }: Call, { spec, traits }: CommandEntry): boolean {
+  const repeats = traits.drawsElements || traits.followsPatterns ||
+    spec.arguments?.some(({ multiple, token, type }) =>
+      multiple && !token && type !== "key"
+    );
+  return !repeats && getKeys(spec, new FrameArguments(core, 0)).length === 1;
+}
+
 /** Where the next reply begins, unless the output has already run out of memory. */
 function intactReplyStart({ x }: Call): number | undefined {
   const output = x.outputSelected();
@@ -76,6 +94,8 @@ export class Invoker {
   resourceFailures = 0;
   /** Counts those that failed for lack of memory. */
   #memoryFailures = 0;
+  /** The length of the output at which the running transaction began. */
+  #transactionBase = 0;
   readonly #heapPressure: HeapPressure;
   readonly #services: Services;
   readonly #savepoint: Savepoint;
@@ -98,16 +118,23 @@ export class Invoker {
     );
   }
 
+  /** The replies of a transaction's commands begin here, and share one bound. */
+  beginTransaction(): void {
+    this.#transactionBase = this.#services.core.x.outputWritten() >>> 0;
+  }
+
   /**
    * Runs the handler and records what it propagates.
    *
    * @param hasFreed the command runs again because retired values were freed
+   * @param isBounded false if a plain read runs again because its value exceeds the bound
    */
   invoke(
     call: Call,
     entry: CommandEntry,
     handler: Handler,
     hasFreed: boolean = false,
+    isBounded: boolean = isReadingOnly(entry) || entry.traits.followsPatterns,
   ): void {
     const { x } = call;
     const dirty = x.dirtyCount();
@@ -118,13 +145,33 @@ export class Invoker {
     // A reply begun before memory ran out, or a key could not be read, is taken back.
     const mayFail = backing !== HEAP || mayWrite(entry);
     // In a library, any command may need code that cannot be loaded.
-    const output = mayFail || this.#services.isEmbedded
+    const output = mayFail || isBounded || this.#services.isEmbedded
       ? x.outputSelected()
       : 0;
-    const mark = output !== 0 ? x.outputWritten() : 0;
-    const failure = backing !== HEAP || mayFail && call.client.isScript
+    if (entry.traits.runsQueue) this.beginTransaction();
+    const base = call.context.kind === "transaction"
+      ? this.#transactionBase
+      : NO_BASE;
+    const mark = output === 0
+      ? 0
+      : isBounded
+      ? x.outputBound(base)
+      : x.outputWritten();
+    let failure = backing !== HEAP || mayFail && call.client.isScript
       ? this.#runRecoverably(call, entry, handler, backing)
       : this.#run(call, entry, handler);
+    // Closing a client frees its output.
+    if (
+      isBounded && !call.client.isClosed &&
+      x.outputUnbound(output, mark) !== 0 && failure === undefined
+    ) {
+      const isSpent = x.outputIsSpent(Math.max(0, (mark >>> 0) - base)) !== 0;
+      const isWhole = handler === this.#services.table.specs[entry.id].handler;
+      if (!isSpent && isWhole && isPlainRead(call, entry)) {
+        return this.invoke(call, entry, handler, hasFreed, false);
+      }
+      failure = new Error(errors.REPLY_TOO_LARGE);
+    }
     if (failure !== undefined && failure instanceof FetchWouldBlock) {
       if (output !== 0) x.outputTruncate(output, mark);
       return this.#abandonment.postpone(call.client, entry);
@@ -142,7 +189,7 @@ export class Invoker {
     }
     if (failure !== undefined) this.#replyFailure(call, failure, output, mark);
     propagate(call, hasChanged);
-    if ((backing & DISK) !== 0) x.coldDropSurplus();
+    if (backing !== HEAP) x.coldDropSurplus();
   }
 
   #backing(): number {
@@ -191,9 +238,14 @@ export class Invoker {
     const dirty = x.dirtyCount();
     const isWrite = (entry.flagBits & WRITE) !== 0;
     const isLogged = client.isScript && x.undoIsOpen() !== 0;
+    const { holdsOneKey } = entry.traits;
+    // Deleting whole keys reads no page of the second tier, and a savepoint would keep their values.
+    const onlyDeletes = backing === TIER && holdsOneKey &&
+      (entry.flagBits & DENYOOM) === 0;
     const hasSavepoint = isWrite &&
       (isLogged ||
-        backing !== HEAP && hasKeys(entry) && this.#hasPagedValues());
+        backing !== HEAP && hasKeys(entry) && !onlyDeletes &&
+          this.#hasPagedValues());
     const isRepeatable = this.#isRepeatable[entry.id] !== 0;
     const replyStart = (backing & TIER) !== 0 && isRepeatable && !isWrite
       ? intactReplyStart(call)
@@ -203,7 +255,12 @@ export class Invoker {
     const mayAbandon = (backing & DISK) !== 0 && isRepeatable &&
       call.context.kind === "request";
     if (mayAbandon) this.#abandonment.allow(client, dirty, hasSavepoint);
+    const mayRefuse = isRepeatable && !call.isReplay;
+    x.surplusBegin(mayRefuse, holdsOneKey);
     let failure = this.#run(call, entry, handler);
+    if (x.surplusEnd() !== 0 && failure !== undefined) {
+      failure = new Error(errors.TOO_MANY_COLD_KEYS);
+    }
     if (mayAbandon) core.isAbandonable = undefined;
     if (replyStart !== undefined && x.outputRecover(replyStart) !== 0) {
       failure ??= new OutOfMemory();

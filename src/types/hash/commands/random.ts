@@ -1,6 +1,6 @@
 /** Drawing fields of hashes at random. */
 
-import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import { isReplyCut, writeDraws } from "../../../framework/long_reply.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
@@ -33,6 +33,7 @@ export const hrandfield: CommandSpec = {
       token("withvalues", "WITHVALUES", OPTIONAL),
     ], OPTIONAL),
   ],
+  traits: { drawsElements: true },
   handler: hrandfieldHandler,
 };
 
@@ -65,7 +66,11 @@ function randomFields(call: Call): void {
   if (entry === 0 || expireAll(call, entry) || count === 0n) {
     call.reply.array(0);
   } else if (count < 0n) {
-    writeLongReply(call, () => replyRepeated(call, entry, -count, hasValues));
+    writeDraws(
+      call,
+      -Number(count),
+      () => replyRepeated(call, entry, -count, hasValues),
+    );
   } else replyDistinct(call, entry, count, hasValues);
 }
 

@@ -77,7 +77,7 @@ export const jsonMget: CommandSpec = {
   flags: ["readonly"],
   keys: [keyRange(1, -2, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE), string("path")],
-  traits: { forwarding: inGroups(1, "places", 1) },
+  traits: { holdsOneKey: true, forwarding: inGroups(1, "places", 1) },
   handler: replying(mgetHandler),
 };
 

@@ -1,7 +1,7 @@
 /** Members drawn at random. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { writeLongReply } from "../../../framework/long_reply.ts";
+import { writeDraws } from "../../../framework/long_reply.ts";
 import {
   needRoundedNegatable,
   roundedInteger,
@@ -54,6 +54,7 @@ export const srandmember: CommandSpec = {
     key("key"),
     integer("count", { since: "2.6.0", optional: true }),
   ],
+  traits: { drawsElements: true },
   handler: srandmemberHandler,
 };
 
@@ -68,9 +69,6 @@ function lookup(call: Call, isWrite: boolean): number {
   if (entry === WRONG || entry === 0) return entry;
   return call.keyspace.expireFields(call.db, entry, Infinity) ? 0 : entry;
 }
-
-/** More members than this are more than the memory has room for. */
-const REPLY_MEMBERS_MAX = 2 ** 31;
 
 function spopHandler(call: Call): void {
   if (call.argc > 3) return call.reply.error(errors.SYNTAX);
@@ -135,8 +133,7 @@ function srandmemberSome(call: Call): void {
   if (entry === WRONG) return;
   if (entry === 0 || count === 0) return call.reply.array(0);
   if (count < 0) {
-    if (-count > REPLY_MEMBERS_MAX) throw new OutOfMemory();
-    writeLongReply(call, () => x.setRandomReply(entry, -count));
+    writeDraws(call, -count, () => x.setRandomReply(entry, -count));
   } else if (count >= x.setCard(entry) >>> 0) x.setMembersReply(entry, 1);
   else if (!x.setRandomDistinctReply(entry, count)) {
     throw new OutOfMemory();

@@ -53,6 +53,7 @@ export const msetex: CommandSpec = {
     ], OPTIONAL),
   ],
   traits: {
+    holdsOneKey: true,
     inStream: { pxatFrom: (args) => 2 + 2 * (args.integer(1) ?? 0) },
     spanning: "all or none",
   },

@@ -27,7 +27,7 @@ export const mget: CommandSpec = {
   tips: ["request_policy:multi_shard"],
   keys: [keyRange(1, -1, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE)],
-  traits: { forwarding: inGroups(1, "places") },
+  traits: { holdsOneKey: true, forwarding: inGroups(1, "places") },
   handler: mgetHandler,
 };
 
@@ -44,7 +44,7 @@ export const mset: CommandSpec = {
   tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
   keys: [keyRange(1, -1, 2, "OW", "update")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
-  traits: { ...perKey(2, "first"), isBlindWrite: true },
+  traits: { holdsOneKey: true, ...perKey(2, "first"), isBlindWrite: true },
   handler: msetHandler,
 };
 
@@ -60,7 +60,7 @@ export const msetnx: CommandSpec = {
   acl: ["string"],
   keys: [keyRange(1, -1, 2, "OW", "insert")],
   arguments: [block("data", [key("key"), string("value")], MULTIPLE)],
-  traits: { argumentsPerKey: 2, spanning: "all or none" },
+  traits: { holdsOneKey: true, argumentsPerKey: 2, spanning: "all or none" },
   handler: msetnxHandler,
 };
 

@@ -50,6 +50,7 @@ export const pfcount: CommandSpec = {
     notes: "The estimate is cached in the value, and that write is replicated.",
   }],
   arguments: [key("key", MULTIPLE)],
+  traits: { holdsOneKey: true },
   handler: pfcountHandler,
 };
 
@@ -71,6 +72,7 @@ export const pfmerge: CommandSpec = {
     key("destkey"),
     key("sourcekey", { keySpecIndex: 1, optional: true, multiple: true }),
   ],
+  traits: { holdsOneKey: true },
   handler: pfmergeHandler,
 };
 

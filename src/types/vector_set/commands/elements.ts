@@ -1,8 +1,7 @@
 /** Names of the elements of vector sets, and removing some. */
 
-import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
-import { writeLongReply } from "../../../framework/long_reply.ts";
+import { writeDraws } from "../../../framework/long_reply.ts";
 import { needRounded } from "../../../framework/integers.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -56,6 +55,7 @@ export const vrandmember: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), integer("count", OPTIONAL)],
+  traits: { drawsElements: true },
   handler: vrandmemberHandler,
 };
 
@@ -98,9 +98,6 @@ function vismemberHandler(call: Call): void {
   call.reply.boolean(entry !== 0 && call.x.vectorSetHas(entry, 2) !== 0);
 }
 
-/** More members than this are more than the memory has room for. */
-const REPLY_MEMBERS_MAX = 2 ** 31;
-
 function vrandmemberHandler(call: Call): void {
   const { argc, reply, x } = call;
   if (argc > 3) return reply.error(errors.wrongArityOf(call.entry));
@@ -115,9 +112,8 @@ function vrandmemberHandler(call: Call): void {
     if (entry === 0) reply.null();
     else x.vectorSetRandomReply(entry);
   } else if (entry === 0) reply.array(0);
-  else if (-count > REPLY_MEMBERS_MAX) throw new OutOfMemory();
   else {
-    writeLongReply(call, () => {
+    writeDraws(call, Math.max(-count, 0), () => {
       x.vectorSetRandomManyReply(entry, count);
     });
   }

@@ -1,7 +1,7 @@
 /** Members of sorted sets in no order: drawn at random, or a few at a time. */
 
 import { RANGE_BARE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
-import { isReplyCut, writeLongReply } from "../../../framework/long_reply.ts";
+import { isReplyCut, writeDraws } from "../../../framework/long_reply.ts";
 import { SCAN_NOSCORES } from "../../../framework/scan_options.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import {
@@ -42,6 +42,7 @@ export const zrandmember: CommandSpec = {
       token("withscores", "WITHSCORES", OPTIONAL),
     ], OPTIONAL),
   ],
+  traits: { drawsElements: true },
   handler: zrandmemberHandler,
 };
 
@@ -102,7 +103,8 @@ function zrandmemberHandler(call: Call): void {
   }
   const flags = call.argc === 4 ? RANGE_SCORES : 0;
   if (count < 0n) {
-    writeLongReply(call, () => replyDraws(call, entry, -Number(count), flags));
+    const draws = -Number(count);
+    writeDraws(call, draws, () => replyDraws(call, entry, draws, flags));
   } else replyDistinct(call, entry, Number(count), flags);
 }
 
