@@ -1,14 +1,26 @@
 /** Replies as objects. They come in the shapes of RESP2, or of RESP3 after `HELLO 3`. */
 
-import { utf8At } from "../../src/base/resp/values.ts";
+import { decodeText } from "../../src/base/byte_string.ts";
+import { failure } from "../../src/sharing/errors.ts";
 import type { SearchHit, SearchResult } from "../objects.d.ts";
 import { parseJson } from "./json_text.ts";
 import { classOf } from "./object_arguments.ts";
 
 export type Text = string | Uint8Array;
 
+/** The text, or the bytes if they are not UTF-8. */
+function textOrBytes(text: Text): Text {
+  return typeof text === "string" ? text : decodeText(text) ?? text;
+}
+
+/** Throws if the bytes are not UTF-8. */
 export function textOf(text: Text): string {
-  return typeof text === "string" ? text : utf8At(text, 0, text.length);
+  const decoded = textOrBytes(text);
+  if (typeof decoded === "string") return decoded;
+  throw failure(
+    "AIKV_UNSUPPORTED",
+    "AiKv: a name in the reply is not UTF-8, so it cannot be a property: use callBuffer()",
+  );
 }
 
 export function scoreOf(text: Text): number {
@@ -66,7 +78,7 @@ export function searchResultOf(
     score: unknown,
     fields: unknown,
   ): SearchHit<unknown> => ({
-    key: textOf(key as Text),
+    key: textOrBytes(key as Text) as string,
     ...hasScores && { score: scoreOf(score as Text) },
     value: valueOfHit(hasFields ? fields : [], isWrapped),
   });

@@ -2,20 +2,24 @@
 
 import { Buffer } from "node:buffer";
 import { inspect } from "node:util";
-import { asBuffer } from "../../src/base/newer_builtins.ts";
+import { asBuffer, hasLoneSurrogate } from "../../src/base/newer_builtins.ts";
 import type { Part } from "../../src/base/resp/encoder.ts";
-import { type Strings, utf8At } from "../../src/base/resp/values.ts";
+import { type Strings, textAt, utf8At } from "../../src/base/resp/values.ts";
 import { invalid, ReplyError } from "../../src/sharing/errors.ts";
 
 const error = (bytes: Uint8Array, start: number, end: number): ReplyError =>
   new ReplyError(utf8At(bytes, start, end));
 
-export const AS_TEXT: Strings<string | Error> = { text: utf8At, error };
-export const AS_BYTES: Strings<Uint8Array | Error> = {
+const bufferAt = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
+  Buffer.from(asBuffer(bytes).subarray(start, end));
+
+/** What is not UTF-8 stays bytes: an error would lose a value that the command has removed. */
+export const AS_TEXT: Strings<string | Uint8Array | Error> = {
   text: (bytes, start, end) =>
-    Buffer.from(asBuffer(bytes).subarray(start, end)),
+    textAt(bytes, start, end) ?? bufferAt(bytes, start, end),
   error,
 };
+export const AS_BYTES: Strings<Uint8Array | Error> = { text: bufferAt, error };
 
 /** Longer text is copied faster by `Buffer`. */
 const SHORT_TEXT = 64;
@@ -47,7 +51,13 @@ function copyOf(view: ArrayBufferView): Uint8Array {
 /** The bytes that an argument has now. Throws a `TypeError` if it is none. */
 export function partOf(arg: unknown): Part {
   if (typeof arg === "string") {
-    return isShortAscii(arg) ? arg : Buffer.from(arg);
+    if (isShortAscii(arg)) return arg;
+    if (!hasLoneSurrogate(arg)) return Buffer.from(arg);
+    throw invalid(
+      `${
+        shown(arg)
+      } has a lone surrogate, which UTF-8 cannot encode: use toWellFormed(), or pass a Buffer`,
+    );
   }
   if (typeof arg === "number" || typeof arg === "bigint") return String(arg);
   if (ArrayBuffer.isView(arg)) return copyOf(arg);

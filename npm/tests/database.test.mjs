@@ -38,6 +38,12 @@ withDatabase("calls take and return text, bytes and numbers", async (db) => {
   assert.equal(await db.call("SET", bytes.subarray(0, 300), bytes), "OK");
   const read = await db.callBuffer("GET", bytes.subarray(0, 300));
   assert.ok(Buffer.from(bytes).equals(read));
+  await db.call("RPUSH", "l", "\ufeffa", Uint8Array.of(0xac, 0xed));
+  const [marked, binary] = await db.call("LPOP", "l", 2);
+  assert.deepEqual([marked, [...binary]], ["\ufeffa", [0xac, 0xed]]);
+  await db.call("HSET", "names", binary, 1);
+  await assert.rejects(db.objects.hgetall("names"), /not UTF-8.*callBuffer/);
+  await assert.rejects(db.call("GET", "\ud800"), /lone surrogate/);
   await db.call("HSET", "h", "größe", "\r\n😀", 1.5, new Float32Array([2]));
   assert.deepEqual(
     await db.call("HGETALL", "h"),

@@ -51,3 +51,8 @@ export function detach(buffer: ArrayBuffer): void {
   if (transfer !== undefined) transfer.call(buffer, 0);
   else structuredClone(buffer, { transfer: [buffer] });
 }
+
+/** `!text.isWellFormed()`: UTF-8 cannot encode such text. */
+export function hasLoneSurrogate(text: string): boolean {
+  return !(text as unknown as { isWellFormed(): boolean }).isWellFormed();
+}

@@ -1,5 +1,6 @@
 /** Decodes a complete reply, in RESP2 or RESP3, to JavaScript values. */
 
+import { decodeText } from "../byte_string.ts";
 import { asBuffer } from "../newer_builtins.ts";
 import { latin1FromBytes } from "../latin1.ts";
 import { CR, LINE_END_BYTES, ZERO } from "./encoder.ts";
@@ -10,7 +11,7 @@ const SAFE_DIGITS = 15;
 /** Up to here it is faster to look for ASCII than to call the decoder. */
 const SHORT_BYTES = 64;
 /** `txt:`, with which a verbatim string begins. */
-const FORMAT_BYTES = 4;
+export const FORMAT_BYTES = 4;
 
 /** The decoding of the parts that callers want in different forms. */
 export interface Strings<Text> {
@@ -22,13 +23,22 @@ export interface Strings<Text> {
 /** The types that only RESP3 has take the forms that they have in RESP2. */
 export type Value<Text> = Text | number | bigint | null | Value<Text>[];
 
-/** The text of some bytes; invalid UTF-8 becomes U+FFFD. */
-export function utf8At(bytes: Uint8Array, start: number, end: number): string {
+/** The text of some bytes; undefined if they are not UTF-8. */
+export function textAt(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): string | undefined {
   let bits = end - start > SHORT_BYTES ? 0x80 : 0;
   for (let i = start; i < end && bits < 0x80; i++) bits |= bytes[i];
   return bits < 0x80
     ? latin1FromBytes(bytes, start, end)
-    : asBuffer(bytes).toString("utf8", start, end);
+    : decodeText(bytes.subarray(start, end));
+}
+
+/** The text of a message for people, or of what is known to be UTF-8. Invalid bytes become U+FFFD. */
+export function utf8At(bytes: Uint8Array, start: number, end: number): string {
+  return asBuffer(bytes).toString("utf8", start, end);
 }
 
 /** The place in the reply that is being decoded. */

@@ -4,7 +4,7 @@
  * output up to the moment when a group has run is the reply of all its commands.
  */
 
-import { concatenated, fromBytes } from "../../base/byte_string.ts";
+import { concatenated, fromBytes, trimAscii } from "../../base/byte_string.ts";
 import { defer } from "../../base/defer.ts";
 import { CommandParser, LENIENT } from "../../base/resp/commands.ts";
 import { ARRAY, frameOf, LF, type Part } from "../../base/resp/encoder.ts";
@@ -37,7 +37,7 @@ function headOf(bytes: Uint8Array): Part[] | undefined {
   if (bytes[0] !== ARRAY) {
     if (bytes.length > 0 && bytes.at(-1) !== LF) return undefined;
     const line = fromBytes(bytes.subarray(0, HEAD_BYTES));
-    return line.replaceAll(/["']/g, "").trim().split(/\s+/, 2);
+    return trimAscii(line.replaceAll(/["']/g, "")).split(/[ \t-\r]+/, 2);
   }
   if (!parser.parse(bytes, 0, bytes.length)) return undefined;
   parser.count = Math.min(parser.count, 2);
