@@ -1,7 +1,7 @@
 # syntax=docker/dockerfile:1
 #
 #   docker build --tag aikv .
-#   docker run --rm --publish 127.0.0.1:6379:6379 aikv
+#   docker run --rm --publish 127.0.0.1:6379:6379 aikv --requirepass secret
 #
 # It starts as the images of Redis and Valkey do. Several nodes in one container,
 # for more cores and more memory:

@@ -3,7 +3,7 @@
  * would keep (64-bit numbers, all bytes of a string, bits of flags); fields
  * are what the rest of AiKv reads.
  */
-import { lowerCase, toText, untilNul } from "../base/byte_string.ts";
+import { decodeText, lowerCase, untilNul } from "../base/byte_string.ts";
 import {
   formatMemory,
   LONG_MAX,
@@ -39,7 +39,7 @@ export function fieldOf(option: Option, raw: RawValue): unknown {
       return Number(raw as bigint);
     case "string":
       return option.form === "path" && raw !== null
-        ? toText(raw as string)
+        ? decodeText(raw as string)
         : raw;
     case "flags":
       return flagNames(option, raw as number);
@@ -206,6 +206,9 @@ function parseString(
   arg: string,
 ): Parsed<string | null> {
   const value = option.form === "bytes" ? arg : untilNul(arg);
+  if (option.form === "path" && decodeText(value) === undefined) {
+    return { error: "the path is not valid UTF-8" };
+  }
   const error = option.validate?.(value);
   if (error) return { error };
   return { value: value === "" && option.default === null ? null : value };

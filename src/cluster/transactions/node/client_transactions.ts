@@ -34,6 +34,7 @@ import {
 import { KeyPrefixes } from "../key_prefixes.ts";
 import { argumentOf, countOf } from "../packed_statement.ts";
 import { adviceFor, ScriptRates } from "../script_rates.ts";
+import { visibleReply } from "./visible_keys.ts";
 
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
@@ -363,7 +364,7 @@ export class ClientTransactions {
     const { context } = attempt;
     const all: Replies[] = [];
     const statements: Statement[] = [];
-    const places: [Replies, number][] = [];
+    const places: [Replies, number, Client, Statement][] = [];
     const flush = async (isEnd: boolean): Promise<void> => {
       const outcomes = await execute(
         context,
@@ -371,8 +372,8 @@ export class ClientTransactions {
         random,
         isEnd,
       );
-      places.splice(0).forEach(([replies, at], index) =>
-        replies[at] = outcomes[index].reply
+      places.splice(0).forEach(([replies, at, { user }, one], index) =>
+        replies[at] = visibleReply(user, one, outcomes[index].reply)
       );
     };
     const hasScripts = units.some(({ queue }) => queue.some(this.#isScript));
@@ -400,7 +401,7 @@ export class ClientTransactions {
           replies[at] = await this.#script(attempt, client, one);
         } else if (this.#isRelayed(one)) {
           statements.push(one);
-          places.push([replies, at]);
+          places.push([replies, at, client, one]);
         }
       }
     }
@@ -426,8 +427,8 @@ export class ClientTransactions {
       refusal: (one, entry) => this.refusal(client, one, entry),
       run: async (statements) => {
         track?.(statements);
-        return (await execute(context, statements, random)).map(({ reply }) =>
-          reply
+        return (await execute(context, statements, random)).map((one, at) =>
+          visibleReply(client.user, statements[at], one.reply)
         );
       },
       check: () => transaction.check(),
