@@ -14,6 +14,7 @@ import {
   type Denial,
   findDenial,
   hasSpace,
+  type KeyTest,
   loadWarnings,
   mayUseAllKeys,
   parseAclFile,
@@ -301,7 +302,7 @@ export class Access implements AccessControl {
     client: Client,
     entry: CommandEntry,
     permissions: number,
-  ): ((key: string) => boolean) | undefined {
+  ): KeyTest | undefined {
     const { user } = client;
     if (user.runsEverything) return undefined;
     const isFromPeer = client.origin !== undefined;

@@ -106,9 +106,13 @@ Deno.test("queries need no forwarding and obey ACLs, but cannot wait in a script
     await run(nodes[0], "ACL SETUSER u on nopass ~b +ts.mget +ts.queryindex");
     const user = await nodes[0].connect();
     await run(user, "AUTH u any");
-    assert.deepEqual(await run(user, "TS.QUERYINDEX kind=cpu"), ["a", "b"]);
+    assert.deepEqual(await run(user, "TS.QUERYINDEX kind=cpu"), ["b"]);
     assert.deepEqual(await run(user, "TS.MGET FILTER id=b"), [["b", [], []]]);
-    await refuses(user, "TS.MGET FILTER kind=cpu", /^NOPERM TSDB/);
+    assert.deepEqual(await run(user, "TS.MGET FILTER kind=cpu"), [[
+      "b",
+      [],
+      [],
+    ]]);
     await refuses(user, "TS._SHARD 0-8191 ts.mget FILTER id=b", /^NOPERM User/);
     await refuses(nodes[0], "TS._SHARD 0-8191 get x", /unknown kind of query/);
     await refuses(nodes[0], "TS._SHARD 0-8191 ts.mrange -", /wrong number/);
