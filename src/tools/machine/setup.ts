@@ -200,6 +200,7 @@ port ${own.port}
 logfile server.log
 appendonly yes
 cluster-forward yes
+cluster-direct-port-offset 0
 cluster-sentinel-port ${own.port + PORT_OFFSETS.sentinel}
 ${password === undefined ? "" : `requirepass ${password}\n`}`;
 }

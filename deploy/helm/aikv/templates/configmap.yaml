@@ -41,9 +41,7 @@ data:
     cluster-forward yes
     # A pod stays in the shard of its StatefulSet, which the anti-affinity relies on.
     cluster-allow-replica-migration no
-    {{- with .Values.cluster.directPortOffset }}
-    cluster-direct-port-offset {{ . }}
-    {{- end }}
+    cluster-direct-port-offset {{ int .Values.cluster.directPortOffset }}
     {{- end }}
     {{- if or .Values.metrics.enabled $isCluster }}
     metrics-port 9121
