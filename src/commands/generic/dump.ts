@@ -1,9 +1,10 @@
 /** Values as bytes: DUMP. */
 
 import type { Call } from "../../framework/call.ts";
-import { FORM_AIKV, FORM_REDIS_7_0 } from "../../core/mod.ts";
+import { FORM_AIKV, FORM_REDIS_7_0, FORM_REDIS_8_8 } from "../../core/mod.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { isHash } from "../../types/hash/tag.ts";
+import { isStream } from "../../types/stream/tag.ts";
 import { isTooLarge, serialize, TOO_LARGE } from "../../framework/payloads.ts";
 
 /** The largest paged value that is serialized for a relay. The heap holds the payload and the reply. */
@@ -44,6 +45,8 @@ function dumpHandler(call: Call): void {
 
 /** The form that the client has asked for, unless that would drop expiries of fields. */
 function formFor({ client, db, services, x }: Call, entry: number): number {
+  // This form keeps the active times of consumers on the way to another shard.
+  if (client.trial !== undefined && isStream(x, entry)) return FORM_REDIS_8_8;
   const form = services.replication.dumpFormOf(client);
   const isUnfit = form === FORM_REDIS_7_0 && isHash(x, entry) &&
     x.fieldExpiresAny(db) !== 0;
