@@ -208,7 +208,7 @@ Deno.test("the library's own connection has both names", () =>
     assert.deepEqual(replies, [":1\r\n", ":2\r\n"]);
   }));
 
-Deno.test("a restore either works without a command or refuses before it changes anything", async () => {
+Deno.test("a restore works with disabled commands, or refuses before it changes anything", async () => {
   using _ = synchronousWasm();
   await simulate(async (world) => {
     const source = await world.start("source", "repl-diskless-sync-delay 0\n");
@@ -227,19 +227,60 @@ Deno.test("a restore either works without a command or refuses before it changes
       const target = await world.start(`without-${name}`);
       world.table = undefined;
       await target.call("SET", "old", "v");
-      const before = await target.digest();
       const { exitCode, output } = await tool(
         ...["restore", "--to", target.host, "--replace"],
       );
-      const expected = exitCode === 0 ? await source.digest() : before;
-      assert.equal(await target.digest(), expected, `${name}: ${output}`);
-      if (exitCode !== 0) {
-        assert.match(output, /unknown command|Nothing was changed/);
-      }
+      assert.equal(exitCode, 0, `${name}: ${output}`);
+      assert.equal(await target.digest(), await source.digest(), name);
       target.kill();
     }
+    // Without REPLICAOF, a client could not have emptied the server.
+    world.table = disabling("flushall", "replicaof");
+    const locked = await world.start("locked");
+    world.table = undefined;
+    await locked.call("SET", "old", "v");
+    const before = await locked.digest();
+    const refused = await tool("restore", "--to", locked.host, "--replace");
+    assert.match(refused.output, /unknown command/);
+    assert.equal(await locked.digest(), before);
   });
 });
+
+Deno.test("a client that says it is a tool gets no power that it lacked", () =>
+  simulate(async (world) => {
+    let count = 0;
+    const knows = async (disabled, rules, line) => {
+      world.table = disabling(...disabled);
+      const node = await world.start(
+        `node-${++count}`,
+        `user u on nopass ~* ${rules}\n`,
+      );
+      const reply = await ask(node, [
+        "AUTH u x",
+        "REPLCONF capa own-names",
+        line,
+      ]);
+      node.kill();
+      return !UNKNOWN.test(reply);
+    };
+    for (
+      const [disabled, rules, line, isKnown] of [
+        [["keys"], "+@all", "KEYS *", true],
+        [["keys", "psync"], "+@all", "KEYS *", false],
+        [["keys"], "+@all -psync", "KEYS *", false],
+        [["flushall"], "+@all", "FLUSHALL", true],
+        [["flushall"], "+@all -replicaof", "FLUSHALL", false],
+        [["config"], "+@all", "CONFIG GET requirepass", false],
+        [["debug"], "+@all", "DEBUG DIGEST", false],
+      ]
+    ) {
+      assert.equal(
+        await knows(disabled, rules, line),
+        isKnown,
+        `${disabled} ${rules}`,
+      );
+    }
+  }));
 
 Deno.test("aikv-cluster proves the secret to nodes that have renamed commands", () => {
   const files = new MemoryFiles();

@@ -80,6 +80,8 @@ export interface Services<Call> extends Environment<Call> {
     removeQueued(client: Client): void;
   };
   readonly access: AccessControl;
+  /** `rename-command`, which a client that says it is a tool can lift in part. */
+  readonly renamed: { admitTool(client: Client): void };
   readonly pause: PauseControl;
   readonly turns: TurnClock;
   readonly executor: Executor<Call>;

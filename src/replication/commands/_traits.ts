@@ -7,7 +7,7 @@ import * as errors from "../../framework/errors.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import { takeDocument } from "../../types/json/commands/foreign_data.ts";
 import { Replication } from "../node/replication.ts";
-import type { ReplicaTraits } from "../protocol/mod.ts";
+import { OWN_NAMES_CAPABILITY, type ReplicaTraits } from "../protocol/mod.ts";
 
 /** Longest address, with its terminator (NET_HOST_STR_LEN). */
 const HOST_BYTES_MAX = 256;
@@ -36,6 +36,9 @@ const SETTERS: ReadonlyMap<string, Setter> = new Map<string, Setter>([
     if (call.isReplay) call.services.cluster?.replicaCheck.takeRemark(call);
     if (call.isReplay) takeDocument(call, value);
     else traits.capabilities.add(call.argWord(value));
+    if (traits.isRelay || traits.capabilities.has(OWN_NAMES_CAPABILITY)) {
+      call.services.renamed.admitTool(call.client);
+    }
     return true;
   }],
   ["version", (call, value, traits) => {

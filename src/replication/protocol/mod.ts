@@ -23,6 +23,7 @@ export type { Introduction, Position } from "./master_session.ts";
 export type { Log } from "./parts.ts";
 export {
   ARCHIVE_CAPABILITY,
+  OWN_NAMES_CAPABILITY,
   RELAY_CAPABILITY,
   ReplicaTraits,
 } from "./replica.ts";

@@ -16,6 +16,9 @@ export const RELAY_CAPABILITY = "relay";
 /** The capability behind {@linkcode ReplicaTraits.isArchive}. */
 export const ARCHIVE_CAPABILITY = "archive";
 
+/** A tool asks for the own names of renamed commands. A relay gets them too. */
+export const OWN_NAMES_CAPABILITY = "own-names";
+
 /** Facts that a replica tells by REPLCONF before it asks for data. */
 export class ReplicaTraits {
   /** 0: it has not said. */

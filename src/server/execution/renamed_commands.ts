@@ -22,6 +22,10 @@ interface NodeLogins {
 /** A longer argument is no name of a subcommand, and no password of a node. */
 const WORD_BYTES_MAX = 256;
 
+const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
+/** The administrative commands that give out what `PSYNC` does. */
+const EXPORTS = ["archive", "ft._dump"];
+
 /** Each method returns the ID of the command in the current frame, or -1. */
 export class RenamedCommands {
   readonly #core: Core;
@@ -30,6 +34,7 @@ export class RenamedCommands {
   /** The addresses of the renamed commands' own names in the core. */
   readonly #addresses = new Map<CommandEntry, number>();
   readonly #exempted = new WeakSet<Client | User>();
+  readonly #tools = new WeakSet<Client>();
   readonly #nameBytesMax: number;
 
   constructor(core: Core, table: CommandTable, access: NodeLogins) {
@@ -53,11 +58,19 @@ export class RenamedCommands {
     this.#exempted.add(sender);
   }
 
+  /** Lets a client use the own names of those commands that give it no new power. */
+  admitTool(client: Client): void {
+    this.#tools.add(client);
+  }
+
   forClient(client: Client): number {
     // Another node has already applied its names to what it forwards.
     const isExempt = client.origin !== undefined ||
       this.#exempted.has(client) || this.#exempted.has(client.user);
-    return this.#find((entry) => isExempt || this.#isLoginOfNode(entry));
+    return this.#find((entry) =>
+      isExempt || this.#isLoginOfNode(entry) ||
+      this.#tools.has(client) && this.#isWithinReach(client, entry)
+    );
   }
 
   /** A call may be looked up again, and then has the name that it was given here. */
@@ -74,6 +87,23 @@ export class RenamedCommands {
     // REPLCONF carries the ledger's records and translated effects.
     const replconf = this.#table.byAnyName("replconf");
     return this.#find((entry) => entry === replconf || mayBeEffect(entry));
+  }
+
+  /**
+   * Any client can say that it is a tool. But one that may replicate from the server can read
+   * all data already, and one that may make it a replica can also write them.
+   */
+  #isWithinReach({ db, user }: Client, entry: CommandEntry): boolean {
+    const { names, renamed } = this.#table;
+    const mayRun = (name: string): boolean =>
+      !renamed.has(name) &&
+      this.#access.findDenial(user, names.get(name)!, 0, db) === undefined;
+    if (!mayRun("psync")) return false;
+    if (EXPORTS.includes((entry.parent ?? entry).fullName)) return true;
+    if ((entry.flagBits & CHANGES) === 0) {
+      return (entry.flagBits & FLAG_BITS.admin) === 0;
+    }
+    return mayRun("replicaof") && !renamed.has("cluster");
   }
 
   #isLoginOfNode({ flagBits }: CommandEntry): boolean {
@@ -113,5 +143,5 @@ export class RenamedCommands {
 
 function mayBeEffect({ flagBits }: CommandEntry): boolean {
   return (flagBits & FLAG_BITS.admin) === 0 ||
-    (flagBits & (FLAG_BITS.write | FLAG_BITS.may_replicate)) !== 0;
+    (flagBits & CHANGES) !== 0;
 }

@@ -12,6 +12,7 @@ import {
   type RespReply,
 } from "../../base/resp/client.ts";
 import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
+import { OWN_NAMES_CAPABILITY } from "../../replication/protocol/mod.ts";
 import { addressText, type Endpoint } from "./address.ts";
 
 /** A connection to a server, as `RespClient` is one. */
@@ -53,6 +54,7 @@ function isDrop(error: unknown): boolean {
   return error instanceof RespConnectionError && !error.isTimeout;
 }
 
+const UNKNOWN = /^ERR unknown command/;
 const ATTEMPTS_MAX = 5;
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 
@@ -260,6 +262,12 @@ export class Server {
     assert(!args.some((arg) => NOT_A_BYTE.test(arg)), "arguments are bytes");
     try {
       const present = connection ?? await this.#connected();
+      const reply = await present.call(...args);
+      if (!(reply instanceof RespError && UNKNOWN.test(reply.text))) {
+        return reply;
+      }
+      // An AiKv may have renamed the command, which concerns its clients only.
+      await present.call("REPLCONF", "capa", OWN_NAMES_CAPABILITY);
       return await present.call(...args);
     } catch (error) {
       throw absenceOf(this.name, error);
