@@ -222,7 +222,9 @@ export class User {
   #addSelector(rules: string): RuleProblem | undefined {
     const selector = this.#newSelector();
     // Redis takes quotes that do not match for no rules at all.
-    for (const rule of splitArguments(rules) ?? []) {
+    const words = splitArguments(rules);
+    if (words === null) return "syntax";
+    for (const rule of words) {
       const problem = selector.apply(rule);
       if (problem !== undefined) return problem;
     }

@@ -97,10 +97,6 @@ const DESCRIPTIONS: readonly (readonly [rules: string[], text: string])[] = [
     ["(\"~a\" '+get')"],
     "off sanitize-payload resetchannels -@all (~a resetchannels -@all +get)",
   ],
-  [
-    ['(~a "b)'],
-    "off sanitize-payload resetchannels -@all (resetchannels -@all)",
-  ],
 ];
 
 Deno.test("a user is described by the rules that would make it", () => {
@@ -146,6 +142,7 @@ const PROBLEMS: readonly (readonly [rules: string[], problem: string])[] = [
   [["(on)"], "Syntax error"],
   [["(~a b)"], "Syntax error"],
   [["(())"], "Syntax error"],
+  [['(~a "b)'], "Syntax error"],
   [
     ["~*", "~a"],
     "Adding a pattern after the * pattern (or the 'allkeys' flag) is not valid and does not have any effect. Try 'resetkeys' to start with an empty list of patterns",
