@@ -11,10 +11,12 @@
 
 import { quoteArgument, splitArguments } from "../../config/mod.ts";
 import {
+  decodeText,
   fromBytes,
   fromText,
+  lowerCase,
   toBytes,
-  toText,
+  trimAscii,
 } from "../../base/byte_string.ts";
 
 /** A line longer than this is not a manifest's. */
@@ -215,7 +217,7 @@ function checkHistory({ base, history, incr }: Manifest): void {
 }
 
 function parseLine(line: string, fail: (message: string) => void): AofFile {
-  const words = splitArguments(line.trim());
+  const words = splitArguments(trimAscii(line));
   const invalid = "Invalid AOF manifest file format";
   if (words === null || words.length < 6 || words.length % 2 !== 0) {
     fail(invalid);
@@ -225,9 +227,9 @@ function parseLine(line: string, fail: (message: string) => void): AofFile {
   let type = "";
   for (let i = 0; i < words!.length; i += 2) {
     const value = words![i + 1];
-    const key = words![i].toLowerCase();
+    const key = lowerCase(words![i]);
     if (key === "file") {
-      name = toText(value);
+      name = decodeText(value) ?? "";
       if (/[/\\]/.test(name)) fail("A file name must not include a directory");
     } else if (key === "seq") sequence = Number.parseInt(value, 10) || 0;
     else if (key === "type") type = value.slice(0, 1);

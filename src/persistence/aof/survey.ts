@@ -3,6 +3,7 @@
  * can save that, or say what it would lose.
  */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import type { Files, ReadableFile } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import { Inspector } from "./inspector.ts";
@@ -140,7 +141,7 @@ export class Surveyor {
       const bytes = new Uint8Array(CHUNK_BYTES + START_BYTES_MAX);
       for (let at = from - 1; at < to; at += CHUNK_BYTES) {
         const count = file.readAt(bytes.subarray(0, to - at), at);
-        const text = new TextDecoder("latin1").decode(bytes.subarray(0, count));
+        const text = fromBytes(bytes.subarray(0, count));
         COMMAND_START.lastIndex = 0;
         const match = COMMAND_START.exec(text);
         if (match !== null) return at + match.index;

@@ -10,7 +10,7 @@
  * always one that is complete but for, perhaps, the record being written.
  */
 
-import { concatenated } from "../../base/byte_string.ts";
+import { concatenated, fromBytes } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
   replaceFileInBackground,
@@ -163,7 +163,7 @@ function nextRecord(
 export function readCurrent(files: Files, directory: string): string | null {
   const path = `${directory}/${CURRENT}`;
   if (files.stat(path) === null) return null;
-  const text = new TextDecoder("latin1").decode(files.readFile(path));
+  const text = fromBytes(files.readFile(path));
   const name = text.slice(0, -1);
   if (!text.endsWith("\n") || parseName(name)?.kind !== "manifest") {
     throw new LsmCorruption(CURRENT, 0, "it does not name a manifest");

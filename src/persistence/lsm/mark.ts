@@ -3,6 +3,7 @@
  * log goes on, and which space each database has. JSON, in ASCII.
  */
 
+import { decodeText, fromBytes } from "../../base/byte_string.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { LsmUnusable } from "./errors.ts";
 
@@ -55,14 +56,14 @@ export function encodeMark(mark: Mark): Uint8Array<ArrayBuffer> {
 
 /** `Mark.hasLongStrings` of any bytes, since the store itself takes any as a mark. */
 export function hasLongStrings(bytes: Uint8Array): boolean {
-  return new TextDecoder().decode(bytes).includes('"hasLongStrings":true');
+  return fromBytes(bytes).includes('"hasLongStrings":true');
 }
 
 /** Undefined where there is none yet. Throws `LsmUnusable`. */
 export function decodeMark(bytes: Uint8Array): Mark | undefined {
   if (bytes.length === 0) return undefined;
   try {
-    const mark = JSON.parse(new TextDecoder().decode(bytes)) as Mark;
+    const mark = JSON.parse(decodeText(bytes) ?? "") as Mark;
     if (/^[0-9a-f]{16}$/.test(mark.seed) && Number.isInteger(mark.log)) {
       return mark;
     }
