@@ -4,6 +4,7 @@ import { Buffer } from "node:buffer";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type {
+  HttpBody,
   HttpConnection,
   HttpExchange,
   HttpHeaders,
@@ -11,6 +12,9 @@ import type {
 import { HTTP_IDLE_MS_MAX } from "../base/limits.ts";
 import { addressText, isLoopbackHost } from "./_address.ts";
 import { requestTargetOf } from "./_http_target.ts";
+
+/** So much of a body is read without asking for room. */
+const SHORT_BODY_BYTES = 256 * 1024;
 
 /** `waiting` has the connections that are not clients. */
 export function connectionOf(
@@ -47,6 +51,8 @@ export class Exchange implements HttpExchange {
   readonly target: string;
   readonly #message: IncomingMessage;
   readonly #response: ServerResponse;
+  /** A subscriber that does not read is left to its output limit. */
+  #isEventStream = false;
 
   constructor(
     connection: HttpConnection,
@@ -60,7 +66,8 @@ export class Exchange implements HttpExchange {
     this.#response = response;
     // A command may block. Only a peer that does not read its response is given up.
     response.on("timeout", (socket: Socket) => {
-      if (response.writableEnded) socket.destroy();
+      const isUnread = response.writableNeedDrain && !this.#isEventStream;
+      if (response.writableEnded || isUnread) socket.destroy();
     });
   }
 
@@ -68,16 +75,27 @@ export class Exchange implements HttpExchange {
     return this.#message.headers[name] as string | undefined;
   }
 
-  body(bytesMax: number): Promise<Uint8Array | undefined> {
+  body(
+    bytesMax: number,
+    whenRoom: (bytes: number) => Promise<unknown>,
+  ): Promise<Uint8Array | undefined> {
     const message = this.#message;
-    if (Number(this.header("content-length")) > bytesMax) {
-      return Promise.resolve(undefined);
-    }
-    return new Promise((resolve) => {
+    const length = Number(this.header("content-length") ?? bytesMax);
+    if (length > bytesMax) return Promise.resolve(undefined);
+    return new Promise((resolve, reject) => {
       const chunks: Uint8Array[] = [];
       let bytes = 0;
       message.on("data", (chunk: Uint8Array) => {
+        const wasShort = bytes <= SHORT_BODY_BYTES;
         bytes += chunk.length;
+        if (wasShort && bytes > SHORT_BODY_BYTES) {
+          message.pause();
+          whenRoom(length).then(() => message.resume(), (error) => {
+            // The response discards the rest.
+            bytes = Infinity;
+            reject(error);
+          });
+        }
         if (bytes <= bytesMax) return void chunks.push(chunk);
         chunks.length = 0;
         resolve(undefined);
@@ -86,7 +104,9 @@ export class Exchange implements HttpExchange {
         "end",
         () => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)),
       );
-      message.on("error", () => resolve(undefined));
+      for (const event of ["error", "close"]) {
+        message.on(event, () => resolve(undefined));
+      }
     });
   }
 
@@ -97,12 +117,10 @@ export class Exchange implements HttpExchange {
   ): void {
     const length = Buffer.byteLength(body);
     this.#response.writeHead(status, { ...headers, "content-length": length });
-    this.#response.end(body);
-    // A body that nobody has asked for must not hold up the peer.
-    if (!this.#message.complete) this.#message.resume();
+    this.#end(body);
   }
 
-  stream(headers: HttpHeaders): (text: string) => Promise<void> | undefined {
+  stream(status: number, headers: HttpHeaders): HttpBody {
     const response = this.#response;
     let drained: Promise<void> | undefined;
     let wake = (): void => {};
@@ -112,10 +130,20 @@ export class Exchange implements HttpExchange {
         wake();
       });
     }
-    response.writeHead(200, headers);
-    return (text) => {
-      if (response.destroyed || response.write(text)) return undefined;
-      return drained ??= new Promise((resolve) => wake = resolve);
+    this.#isEventStream = headers["content-type"] === "text/event-stream";
+    response.writeHead(status, headers);
+    return {
+      write(piece): Promise<void> | undefined {
+        if (response.destroyed || response.write(piece)) return undefined;
+        return drained ??= new Promise((resolve) => wake = resolve);
+      },
+      end: (piece) => this.#end(piece),
     };
+  }
+
+  #end(piece: string | Uint8Array): void {
+    this.#response.end(piece);
+    // A body that nobody has asked for must not hold up the peer.
+    if (!this.#message.complete) this.#message.resume();
   }
 }

@@ -1,11 +1,12 @@
 /** Answers requests in Upstash's REST protocol (docs/reference/rest.md). */
 
-import { concatenated, toText } from "../base/byte_string.ts";
+import { toText } from "../base/byte_string.ts";
 import type { HttpConnection, HttpExchange } from "../base/interfaces.ts";
 import { REST_BODY_BYTES_MAX } from "../base/limits.ts";
 import { elementsOf, isError } from "../base/resp/replies.ts";
 import { callKindOf } from "../server/clients/call_kinds.ts";
 import type { Server } from "../server/server.ts";
+import { BodyRoom } from "./body_room.ts";
 import { withCors } from "./cors.ts";
 import { runPipeline } from "./pipeline.ts";
 import {
@@ -17,17 +18,24 @@ import {
   tokenRefusal,
   wellFormed,
 } from "./requests.ts";
-import { errorJson, eventOf, replyJson, textOf } from "./responses.ts";
-import { Session } from "./session.ts";
+import { type Piece, ResponseBody } from "./response_body.ts";
+import {
+  errorJson,
+  eventOf,
+  isText,
+  replyBytes,
+  replyJson,
+  type ReplyView,
+  textOf,
+} from "./responses.ts";
+import { Session, type Take } from "./session.ts";
 
 const METHODS = ["GET", "POST", "PUT", "HEAD"];
 /** Either identifies Upstash's client. */
 const SDK_HEADERS = ["upstash-telemetry-sdk", "upstash-sync-token"];
 const NO_BODY = new Uint8Array(0);
-/** Bytes of V8's heap that a byte of JSON or of a reply may take: `[],` is an array. */
-const HEAP_PER_BYTE = { body: 24, reply: 8 };
-/** The results of one request. Each byte may take six characters, and a string has at most 2^29. */
-const REPLY_BYTES_MAX = 64 * 1024 * 1024;
+/** Bytes of V8's heap that a byte of JSON may take: `[],` is an array. */
+const HEAP_PER_BYTE = 24;
 /** Proxies and `fetch` give up a response in which nothing comes. */
 const HEARTBEAT_MS = 15_000;
 
@@ -60,9 +68,11 @@ function formatOf(exchange: HttpExchange): Format {
 export class RestApi {
   readonly #server: Server;
   readonly #sessions = new WeakMap<HttpConnection, Session>();
+  readonly #bodyRoom: BodyRoom;
 
   constructor(server: Server) {
     this.#server = server;
+    this.#bodyRoom = new BodyRoom(() => server.bufferRoom.bytesMax);
   }
 
   async answer(request: HttpExchange): Promise<void> {
@@ -70,6 +80,10 @@ export class RestApi {
     const exchange = withCors(request, restCorsOrigins, METHODS);
     if (exchange === undefined) return;
     const { connection, method } = exchange;
+    let room: Promise<() => void> | undefined;
+    // A refusal has given the request no room.
+    const giveBack = (): undefined =>
+      room = void room?.then((release) => release(), () => {});
     try {
       if (!METHODS.includes(method)) {
         throw new Refusal("ERR the method must be GET, POST, PUT or HEAD", 405);
@@ -82,11 +96,18 @@ export class RestApi {
       // A stranger's body is not read, and a token may be revoked while a body arrives.
       let session = this.#sessionOf(connection, token);
       const hasBody = method === "POST" || method === "PUT";
-      const body = hasBody ? await this.#bodyOf(exchange) : NO_BODY;
+      const body = hasBody
+        ? await this.#bodyOf(
+          exchange,
+          (bytes) => room = this.#bodyRoom.take(bytes),
+        )
+        : NO_BODY;
       if (hasBody) session = this.#sessionOf(connection, token);
       // Upstash's client sends `[]` along with a subscription.
       const isFeed = target.segments.length > 0 &&
         callKindOf(this.#server.table, target.segments) === "feed";
+      // A subscription has no end, and no use for its body.
+      if (isFeed) giveBack();
       const batch = parseBatch(target, isFeed ? NO_BODY : body);
       await this.#run(exchange, session, batch);
     } catch (error) {
@@ -99,6 +120,8 @@ export class RestApi {
         ...error.status === 405 && { allow: METHODS.join(", ") },
         ...!isKept && { connection: "close" },
       }, errorJson(error.message));
+    } finally {
+      giveBack();
     }
   }
 
@@ -129,20 +152,23 @@ export class RestApi {
     return session;
   }
 
-  async #bodyOf(exchange: HttpExchange): Promise<Uint8Array> {
+  async #bodyOf(
+    exchange: HttpExchange,
+    whenRoom: (bytes: number) => Promise<unknown>,
+  ): Promise<Uint8Array> {
     const { config: { values }, heapRoom } = this.#server;
     const bytesMax = Math.min(
       values.clientQueryBufferLimit,
       REST_BODY_BYTES_MAX,
     );
-    const body = await exchange.body(bytesMax);
+    const body = await exchange.body(bytesMax, whenRoom);
     if (body === undefined) {
       throw new Refusal(
         `ERR max request size exceeded: ${bytesMax} bytes`,
         413,
       );
     }
-    if (heapRoom.take(body.length * HEAP_PER_BYTE.body)) return body;
+    if (heapRoom.take(body.length * HEAP_PER_BYTE)) return body;
     throw new Refusal("OOM no memory for the request", 503);
   }
 
@@ -194,32 +220,39 @@ export class RestApi {
     { form, commands }: Batch,
     format: Format,
   ): Promise<void> {
-    const results: (string | Uint8Array)[] = [];
-    let hasFailed = false;
-    let bytes = 0;
-    const take = (reply: Uint8Array): void => {
-      bytes += reply.length;
-      if (
-        bytes > REPLY_BYTES_MAX ||
-        !this.#server.heapRoom.take(reply.length * HEAP_PER_BYTE.reply)
-      ) throw new Refusal("ERR max response size exceeded");
-      hasFailed = form === "single" && isError(reply);
-      results.push(
-        format === "resp2"
-          ? reply.slice()
-          : replyJson(reply, format === "base64"),
-      );
-    };
-    if (form === "multi-exec") {
-      await transact(session, wellFormed(commands), take);
-    } else await runPipeline(session, commands, take);
-    const status = hasFailed ? 400 : 200;
-    if (format === "resp2") {
-      const body = concatenated(results as Uint8Array[]);
-      return exchange.respond(status, RESP_HEADERS, body);
+    const isResp = format === "resp2";
+    const body = new ResponseBody(
+      exchange,
+      isResp ? RESP_HEADERS : JSON_HEADERS,
+    );
+    const isList = !isResp && form !== "single";
+    let separator = "[";
+    function* piecesOf(views: readonly ReplyView[]): Generator<Piece> {
+      for (const view of views) {
+        const isValid = format !== "text" || isText(view());
+        if (form === "single" && (!isValid || isError(view()))) {
+          body.status = 400;
+        }
+        if (isList) yield separator;
+        separator = ",";
+        yield* isResp
+          ? replyBytes(view)
+          : replyJson(view, format === "base64", isValid);
+      }
     }
-    const json = form === "single" ? results[0] : `[${results.join(",")}]`;
-    exchange.respond(status, JSON_HEADERS, json);
+    const takeAll = (replies: readonly Uint8Array[]): ReturnType<Take> =>
+      body.add(piecesOf(replies.map((reply) => session.hold(reply))));
+    try {
+      if (form === "multi-exec") {
+        await transact(session, wellFormed(commands), takeAll);
+      } else await runPipeline(session, commands, (reply) => takeAll([reply]));
+    } catch (error) {
+      if (!body.hasBegun) throw error;
+      // The peer sees that the response is incomplete.
+      session.close();
+      return exchange.connection.close();
+    }
+    body.end(isList ? "]" : undefined);
   }
 
   /** Sends the replies as server-sent events, until either side closes. */
@@ -228,19 +261,31 @@ export class RestApi {
     session: Session,
     command: Command,
   ): Promise<void> {
-    let write: ReturnType<HttpExchange["stream"]> | undefined;
+    const body = new ResponseBody(exchange, EVENT_HEADERS);
+    /** Nothing may come between the pieces of an event. */
+    let isWithinEvent = false;
+    function* whole(pieces: Iterable<Piece>): Generator<Piece> {
+      isWithinEvent = true;
+      yield* pieces;
+      isWithinEvent = false;
+    }
+    const flush = (): ReturnType<Take> => body.flush();
+    const send = (pieces: Iterable<Piece>): ReturnType<Take> =>
+      body.add(whole(pieces))?.then(flush) ?? flush();
     const readsOneLine = SDK_HEADERS.some((name) =>
       exchange.header(name) !== undefined
     );
-    const heartbeat = setInterval(() => write?.(":\n\n"), HEARTBEAT_MS);
+    const heartbeat = setInterval(
+      () => body.hasBegun && !isWithinEvent && send([":\n\n"]),
+      HEARTBEAT_MS,
+    );
     try {
       await session.run([command], (reply) => {
         if (isError(reply)) throw new Refusal(textOf(reply));
-        write ??= exchange.stream(EVENT_HEADERS);
-        return write(eventOf(reply, readsOneLine));
+        return send(eventOf(session.hold(reply), readsOneLine));
       }, Infinity);
     } catch (error) {
-      if (write === undefined) throw error;
+      if (!body.hasBegun) throw error;
       exchange.connection.close();
     } finally {
       clearInterval(heartbeat);
@@ -248,11 +293,11 @@ export class RestApi {
   }
 }
 
-/** Passes on the reply of each command. Rejects with a `Refusal` if none has run. */
+/** Passes on the replies of the commands. Rejects with a `Refusal` if none has run. */
 async function transact(
   session: Session,
   commands: readonly Command[],
-  take: (reply: Uint8Array) => void,
+  takeAll: (replies: readonly Uint8Array[]) => ReturnType<Take>,
 ): Promise<void> {
   // The commands must not be sent unless they will be queued.
   await session.run([["MULTI"]], (reply) => {
@@ -266,7 +311,7 @@ async function transact(
       return;
     }
     const results = elementsOf(reply);
-    if (results !== undefined) return results.forEach(take);
+    if (results !== undefined) return takeAll(results);
     const error = isError(reply) ? textOf(reply) : "EXECABORT";
     throw new Refusal(cause === undefined ? error : `${error} ${cause}`);
   });

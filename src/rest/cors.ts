@@ -47,9 +47,9 @@ export function withCors(
     method,
     target,
     header: (name) => exchange.header(name),
-    body: (bytesMax) => exchange.body(bytesMax),
+    body: (bytesMax, whenRoom) => exchange.body(bytesMax, whenRoom),
     respond: (status, headers, body) =>
       exchange.respond(status, add(headers), body),
-    stream: (headers) => exchange.stream(add(headers)),
+    stream: (status, headers) => exchange.stream(status, add(headers)),
   };
 }

@@ -4,7 +4,7 @@ import { concatenated, toBytes } from "../base/byte_string.ts";
 import { frameOf, type Part } from "../base/resp/encoder.ts";
 import { bulkOf, elementsOf, isError, lineOf } from "../base/resp/replies.ts";
 import { type Batch, type Command, Refusal, wellFormed } from "./requests.ts";
-import type { Session } from "./session.ts";
+import type { Session, Take } from "./session.ts";
 
 /** The keys of one `SCAN … WITHTYPE`, each of which becomes a command. */
 const TYPED_PAGE_BYTES_MAX = 4 * 1024 * 1024;
@@ -20,7 +20,7 @@ function isWord(part: Part, word: string): boolean {
 export async function runPipeline(
   session: Runner,
   commands: Batch["commands"],
-  take: (reply: Uint8Array) => void,
+  take: Take,
 ): Promise<void> {
   // A transaction must not commit without one of its commands.
   if (
@@ -38,7 +38,7 @@ export async function runPipeline(
       continue;
     }
     if (plain.length > 0) await session.run(plain.splice(0), take);
-    take(
+    await take(
       typeof special === "string"
         ? toBytes(`-${special}\r\n`)
         : await scanWithTypes(session, special),

@@ -1,6 +1,7 @@
 /** The commands of a request in Upstash's REST protocol. */
 
-import { fromText } from "../base/byte_string.ts";
+import { decodeText, fromText } from "../base/byte_string.ts";
+import { hasLoneSurrogate } from "../base/newer_builtins.ts";
 import type { Part } from "../base/resp/encoder.ts";
 
 /** The status and the text of a response that has no results. */
@@ -37,7 +38,6 @@ export interface Batch {
 const MALFORMED =
   "ERR failed to parse command: a command is an array of strings and numbers";
 const TOKEN = "_token";
-const decoder = new TextDecoder("utf-8", { fatal: true });
 
 /** Percent-decoding to bytes, which need not be UTF-8. */
 function decoded(text: string): string {
@@ -99,10 +99,17 @@ export function wellFormed(commands: Batch["commands"]): readonly Command[] {
 }
 
 function parseCommands(body: Uint8Array, isSingle: boolean): Batch["commands"] {
+  // RFC 8259 lets a parser ignore a byte order mark before the text.
+  const text = decodeText(body)?.replace(/^\ufeff/, "");
+  if (text === undefined) {
+    throw new Refusal(
+      "ERR failed to parse command: the body is not UTF-8, send bytes with a command in the path",
+    );
+  }
   const parse = (reviver?: typeof exactNumber): unknown[][] => {
     let value: unknown;
     try {
-      value = JSON.parse(decoder.decode(body), reviver);
+      value = JSON.parse(text, reviver);
     } catch {
       // The parser's message may quote the request.
       throw new Refusal("ERR failed to parse command: the body is not JSON");
@@ -140,6 +147,9 @@ function exactNumber(
 function commandOf(values: unknown[]): Command | string {
   if (values.length === 0 || values.some((one) => typeof one === "object")) {
     return MALFORMED;
+  }
+  if (values.some((one) => typeof one === "string" && hasLoneSurrogate(one))) {
+    return "ERR an argument has a lone surrogate, which UTF-8 cannot encode";
   }
   return values.some(isInexact)
     ? "ERR a number beyond 2^53 must be sent as a string"

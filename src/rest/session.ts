@@ -4,10 +4,10 @@ import type { HttpConnection } from "../base/interfaces.ts";
 import { type Commands, LocalClient } from "../server/clients/local_client.ts";
 import type { Server } from "../server/server.ts";
 import { Refusal, tokenRefusal } from "./requests.ts";
-import { textOf } from "./responses.ts";
+import { type ReplyView, textOf } from "./responses.ts";
 
-/** Takes a reply, which is valid during the call. No more come until a result resolves. */
-type Take = (reply: Uint8Array) => Promise<void> | void;
+/** Takes a reply, which is valid during the call, or through `Session.hold`. No more come until a result resolves. */
+export type Take = (reply: Uint8Array) => Promise<void> | void;
 
 export class Session {
   readonly token: string;
@@ -17,13 +17,15 @@ export class Session {
   readonly #local: LocalClient;
   /** The users for which the token was checked. */
   #accessVersion: number | undefined = undefined;
-  #isWaiting = false;
+  /** Rejects the request that is waiting, if one is. */
+  #reject: ((error: unknown) => void) | undefined = undefined;
 
   constructor(server: Server, { peer }: HttpConnection, token: string) {
     this.token = token;
     this.#server = server;
     this.#local = new LocalClient(server, false, peer);
-    this.#local.onClose = () => this.#isWaiting || this.onLost();
+    this.#local.onClose = () =>
+      this.#reject ? this.#reject(this.#loss()) : this.onLost();
   }
 
   get isClosed(): boolean {
@@ -59,31 +61,53 @@ export class Session {
     );
   }
 
+  /**
+   * A view of a reply that is being taken, without a copy. It stays valid when the core's memory
+   * grows, until the result of `Take` resolves. It throws once the client is closed.
+   */
+  hold(reply: Uint8Array): ReplyView {
+    const { core, turns } = this.#server;
+    const { byteOffset, length } = reply;
+    if (reply.buffer !== core.u8.buffer) return () => reply;
+    return () => {
+      if (reply.length === 0) {
+        reply = core.u8.subarray(byteOffset, byteOffset + length);
+      }
+      if (this.isClosed) throw this.#loss();
+      // The peer is reading.
+      this.#local.client!.lastInteractionMs = turns.nowMs;
+      return reply;
+    };
+  }
+
   /** Passes on the replies. Rejects if the client is closed before, or `take` throws. */
   run(
     commands: Commands,
     take: Take,
     replyCount: number = commands.length,
   ): Promise<void> {
-    this.#isWaiting = true;
     return new Promise<void>((resolve, reject) => {
+      const fail = this.#reject = (error: unknown): void => {
+        take = () => {};
+        reject(error);
+      };
       const request = {
         repliesLeft: replyCount,
         onReply: (reply: Uint8Array): ReturnType<Take> => {
           try {
             const room = take(reply);
-            if (request.repliesLeft > 0) return room;
-            resolve();
+            const isLast = request.repliesLeft === 0;
+            if (room) return room.then(isLast ? resolve : undefined, fail);
+            if (isLast) resolve();
           } catch (error) {
-            take = () => {};
-            reject(error);
+            fail(error);
           }
         },
         onLost: (): void => reject(this.#loss()),
       };
       this.#local.post(commands, request);
     }).then(() => {
-      this.#isWaiting = false;
+      this.#reject = undefined;
     }, (error) => {
       this.close();
       throw error;

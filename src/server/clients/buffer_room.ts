@@ -71,7 +71,7 @@ export class BufferRoom {
   }
 
   /** The temporary memory from which clients wait. */
-  get #bytesMax(): number {
+  get bytesMax(): number {
     const { config, core, engine, keyspace } = this.#services;
     const { capacity, outsideBytes } = keyspace;
     const limit = engine.memoryMax ??
@@ -84,14 +84,14 @@ export class BufferRoom {
   }
 
   get isShort(): boolean {
-    return this.#services.core.x.memoryTemporary() >= this.#bytesMax;
+    return this.#services.core.x.memoryTemporary() >= this.bytesMax;
   }
 
   #isShortFor({ client }: RoomUser): boolean {
     if (client.origin !== undefined) return this.isShort;
     let bytes = this.#services.core.x.memoryTemporary();
     for (const { copiedBytes } of this.#forwarders) bytes += copiedBytes;
-    return bytes >= this.#bytesMax;
+    return bytes >= this.bytesMax;
   }
 
   /** Counts the copies of a client's forwarded commands, until `removeForwarder`. */
@@ -107,7 +107,7 @@ export class BufferRoom {
 
   /** Whether there is room for the further replies of a client that is not reading. */
   get isAmple(): boolean {
-    return this.#services.core.x.memoryTemporary() < this.#bytesMax / 2;
+    return this.#services.core.x.memoryTemporary() < this.bytesMax / 2;
   }
 
   get #isTight(): boolean {

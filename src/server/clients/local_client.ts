@@ -21,7 +21,10 @@ export type Commands = readonly (readonly Part[])[];
 /** Commands that wait for their replies. Its methods run within the server's turn. */
 export interface Request {
   repliesLeft: number;
-  /** Takes the next reply, which is valid during the call. No more come until a result resolves. */
+  /**
+   * Takes the next reply, which is valid during the call. Until a result resolves, no more come, and
+   * the reply stays where it is in the core's memory, unless the client is closed.
+   */
   onReply(reply: Uint8Array): Promise<void> | void;
   /** The client is closed, and nobody knows which of the commands have run. */
   onLost(): void;
@@ -176,7 +179,9 @@ export class LocalClient {
         reply = concatenated([...this.#pieces, reply]);
         this.#pieces = [];
       }
-      room = this.#answer(reply) ?? room;
+      room = this.#answer(reply);
+      // The server sends the rest again.
+      if (room !== undefined) return void room.then(() => done(end));
       start = end;
     }
     const count = bytes.length;

@@ -73,7 +73,7 @@ Deno.test("a reply becomes the JSON of its value", () => {
   };
   check(fc.property(value, (result) => {
     assert.equal(
-      replyJson(bytesOf(respOf(result)), false),
+      [...replyJson(() => bytesOf(respOf(result)), false, true)].join(""),
       JSON.stringify({ result }),
     );
   }));
