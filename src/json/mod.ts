@@ -30,7 +30,7 @@ export {
   TEXT_LENGTH_A_STEP,
   WORK_BYTES_MIN,
 } from "./limits.ts";
-export { needText as decodeText } from "./input.ts";
+export { needText } from "./input.ts";
 export { parseStored } from "./parse.ts";
 export { type JsonPiece, pieceAt } from "./piece.ts";
 export {

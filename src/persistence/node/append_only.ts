@@ -564,7 +564,7 @@ export class AppendOnly implements CheckpointLog {
       return step.value;
     } finally {
       provenance.end();
-      state.unsignedLog = undefined;
+      state.unsignedLog = state.logSemantics = undefined;
       this.#server.effects.suspend(false);
       this.#loading.noteLogEnd();
       observers.endLoad();
@@ -579,6 +579,7 @@ export class AppendOnly implements CheckpointLog {
     const { core, clock } = this.#server;
     const followProvenance = (): void => {
       this.#server.state.unsignedLog = provenance.unsigned;
+      this.#server.state.logSemantics = provenance.semantics;
     };
     followProvenance();
     const stateLines = new StateLines();

@@ -7,7 +7,7 @@
 
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { type PieceReader, type Pieces, u32Bytes } from "../../base/pieces.ts";
-import { omitsFirstPoint } from "../../types/json/fields.ts";
+import { hasNewMeaning, omitsFirstPoint } from "../../types/json/fields.ts";
 import { VALUE_GAP } from "./options.ts";
 import type { Field, Schema } from "../model/schema.ts";
 
@@ -36,6 +36,7 @@ export function ruleRevisionsOf(schema: Schema, valueGap: number): string[] {
   if (on === "JSON" && schema.fields.some(hasIntegers)) {
     revisions.push("integers 2");
   }
+  if (on === "JSON" && selectors.some(hasNewMeaning)) revisions.push("path 3");
   if (on === "JSON" && valueGap !== VALUE_GAP) {
     revisions.push(`gap ${valueGap}`);
   }

@@ -3,13 +3,12 @@
 import {
   COMPACT,
   compilePath,
-  decodeText,
   type JsonDocument,
   type JsonFormat,
   type JsonPath,
-  JsonPathError,
   type JsonValue,
   type JsonWork,
+  needText,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -99,7 +98,7 @@ function optionText(call: Call, index: number): string {
   if (call.argLength(index) > OPTION_BYTES_MAX) {
     throw new JsonError("ERR option too long");
   }
-  return decodeText(call.core.view(call.argPtr(index), call.argLength(index)));
+  return needText(call.core.view(call.argPtr(index), call.argLength(index)));
 }
 
 function replyFormatOf(text: string): ReplyFormat {
@@ -210,12 +209,11 @@ function replyValues(
 function mgetHandler(call: Call): void {
   const { reply, x, services: { json } } = call;
   const last = call.argc - 1;
-  const path = pathIfAny(call, last);
+  const path = pathAt(call, last);
   reply.array(last - 1);
   for (let i = 1; i < last; i++) {
     const entry = call.lookupRead(i);
-    const isDocument = path !== undefined && entry !== 0 &&
-      x.entryType(entry) === TYPE_JSON;
+    const isDocument = entry !== 0 && x.entryType(entry) === TYPE_JSON;
     if (isDocument && path.isRoot) {
       replyWhole(call, entry, path);
       continue;
@@ -225,16 +223,6 @@ function mgetHandler(call: Call): void {
       : undefined;
     if (value === undefined) reply.null();
     else replyJson(call, value);
-  }
-}
-
-/** Undefined for a path that cannot be understood. */
-function pathIfAny(call: Call, index: number): JsonPath | undefined {
-  try {
-    return pathAt(call, index);
-  } catch (error) {
-    if (error instanceof JsonPathError) return undefined;
-    throw error;
   }
 }
 
