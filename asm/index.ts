@@ -536,5 +536,7 @@ export { undoCompact } from "./keyspace/undo_compact";
 export * from "./tier/exports";
 export { scratchFreeAll } from "./paged/scratch";
 export { undoResume, undoSuspend } from "./keyspace/undo";
-export { coldDropSurplus } from "./keyspace/cold_fetch";
+export { coldDropSurplus } from "./keyspace/cold_surplus_drop";
+export { surplusBegin, surplusEnd } from "./keyspace/cold_surplus";
+export { outputBound, outputExpect, outputIsSpent, outputUnbound } from "./resp/output";
 export { memoryIsOverBudget } from "./paged/evict";

@@ -98,6 +98,7 @@ export type Command = readonly Argument[];
 /**
  * A reply as RESP2 has it: `HGETALL` gives a flat array. An integer beyond
  * `Number.MAX_SAFE_INTEGER` is a `bigint`. An error within an array is an `Error`.
+ * A string that is not UTF-8 is a `Buffer`.
  */
 export type Reply<Text = string> =
   | Text

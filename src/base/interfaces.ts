@@ -445,19 +445,26 @@ export interface HttpExchange {
   readonly target: string;
   /** By its name in lower case. */
   header(name: string): string | undefined;
-  /** Undefined if it is too long, or the connection is lost. */
-  body(bytesMax: number): Promise<Uint8Array | undefined>;
+  /** Undefined if it is too long, or the connection is lost. Reading a long one waits for `whenRoom`, and rejects as that does. */
+  body(
+    bytesMax: number,
+    whenRoom: (bytes: number) => Promise<unknown>,
+  ): Promise<Uint8Array | undefined>;
   /** Sends the whole response. Text is sent as UTF-8. */
   respond(
     status: number,
     headers: HttpHeaders,
     body: string | Uint8Array,
   ): void;
-  /**
-   * Begins a response without an end. Returns the function that adds to it, whose result is
-   * a promise while the peer has much to read.
-   */
-  stream(headers: HttpHeaders): (text: string) => Promise<void> | undefined;
+  /** Begins a response of unknown length. */
+  stream(status: number, headers: HttpHeaders): HttpBody;
+}
+
+/** The body of a response that has begun. Text is sent as UTF-8. */
+export interface HttpBody {
+  /** Returns a promise while the peer has much to read. */
+  write(piece: string | Uint8Array): Promise<void> | undefined;
+  end(piece: string | Uint8Array): void;
 }
 
 /** HTTP servers. */

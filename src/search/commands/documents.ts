@@ -87,7 +87,7 @@ const get: CommandSpec = {
   keys: [keyAt(KEY, "RO", "access")],
   arguments: [string("index"), key("key")],
   handler: withSearchErrors((call: Call) =>
-    replyDocument(call, documentsOf(call)[0])
+    replyDocument(call, readerOf(call)(KEY))
   ),
 };
 
@@ -103,9 +103,9 @@ export const DOCUMENT_COMMANDS: readonly CommandSpec[] = [
     keys: [keyRange(KEY, -1, 1, "RO", "access")],
     arguments: [string("index"), key("key", MULTIPLE)],
     handler: withSearchErrors((call: Call) => {
-      const documents = documentsOf(call);
-      call.reply.array(documents.length);
-      for (const pairs of documents) replyDocument(call, pairs);
+      const read = readerOf(call);
+      call.reply.array(call.argc - KEY);
+      for (let at = KEY; at < call.argc; at++) replyDocument(call, read(at));
     }),
   },
   {
@@ -137,17 +137,17 @@ function deleteKey(call: Call): boolean {
   return call.keyspace.delete(call.db, call.argPtr(KEY), call.argLength(KEY));
 }
 
-/** The fields of each key, or undefined if the index lacks it. */
-function documentsOf(call: Call): ([string, string][] | undefined)[] {
+/** Reads the fields of the key at an argument; undefined if the index lacks it. */
+function readerOf(call: Call): (at: number) => [string, string][] | undefined {
   const index = indexOf(call);
   for (const _ of index.backfill(Infinity));
   const hidden = metadataFields(index.schema);
-  return Array.from({ length: call.argc - KEY }, (_, at) => {
-    const key = call.argText(KEY + at);
+  return (at) => {
+    const key = call.argText(at);
     if (!index.engine.has(key)) return undefined;
     const pairs = index.schema.on === "HASH" ? index.read(key)?.pairs() : [];
     return pairs?.filter(([name]) => !hidden.includes(name));
-  });
+  };
 }
 
 function replyDocument(
