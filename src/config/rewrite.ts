@@ -133,7 +133,10 @@ export function rewriteContent(
     // Without a line for its default, an argument of `loadmodule` would apply again.
     const isNeeded = isComplete || config.moduleOptions.has(option.name);
     for (const line of rewriteRawValue(option, config.raw(option))) {
-      state.write(option.name, line.line, isNeeded || line.isForced);
+      const isForced = option.kind === "bool" && option.needsSavePoints
+        ? config.raw(option) !== config.values.save.length > 0
+        : line.isForced;
+      state.write(option.name, line.line, isNeeded || isForced);
     }
   }
   if (config.values.aclfile !== "") state.markProcessed("user");

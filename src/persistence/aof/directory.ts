@@ -339,7 +339,7 @@ export class AofDirectory {
       this.#fail(
         `Can't open or create append-only dir ${appenddirname}: ${
           fileErrorText(error)
-        }`,
+        }. Set 'dir' to a writable directory, or 'save ""' to keep the data in memory only.`,
       );
     }
   }

@@ -114,14 +114,14 @@ export class IncrFile {
   }
 
   /**
-   * Appends what the feed holds after `from` bytes, and its checksum, in one write.
+   * Appends what the feed holds, and its checksum, in one write.
    * If it fails the file is as it was, and the feed keeps everything.
    */
-  write(feed: Feed, from: number = 0): void {
+  write(feed: Feed): void {
     const bytes = feed.length;
     if (bytes === 0) return;
-    const crc = this.#checksum(feed, from, bytes);
-    const unchecked = this.#uncheckedBytes + bytes - from;
+    const crc = this.#checksum(feed);
+    const unchecked = this.#uncheckedBytes + bytes;
     // Without memory for the line it is written later.
     const hasLine = unchecked > 0 &&
       feed.writeEncoded(
@@ -130,7 +130,7 @@ export class IncrFile {
         LINE_BYTES_MAX,
       );
     try {
-      this.#append(feed, from, feed.length);
+      this.#append(feed);
     } catch (error) {
       if (hasLine) feed.cut(bytes);
       throw error;
@@ -140,30 +140,21 @@ export class IncrFile {
     feed.drop(feed.length);
   }
 
-  /** Appends whole commands, which stay in the feed, and their checksum. */
-  writePart(feed: Feed, from: number, to: number): void {
-    const crc = this.#checksum(feed, from, to);
-    this.#append(feed, from, to);
-    this.#crc = crc;
-    this.#uncheckedBytes += to - from;
-    this.seal();
-  }
-
-  /** The checksum of the unchecked bytes and a part of the feed. */
-  #checksum(feed: Feed, from: number, to: number): number {
+  /** The checksum of the unchecked bytes and the feed. */
+  #checksum(feed: Feed): number {
     if (this.#isUnknown) this.#reset();
-    return this.#core.x.crc32c(this.#crc, feed.ptr + from, to - from);
+    return this.#core.x.crc32c(this.#crc, feed.ptr, feed.length);
   }
 
-  #append(feed: Feed, from: number, to: number): void {
+  #append(feed: Feed): void {
     try {
-      this.#file.write(this.#core.view(feed.ptr + from, to - from));
+      this.#file.write(this.#core.view(feed.ptr, feed.length));
     } catch (error) {
       throw error instanceof FileError
         ? error
         : new FileError("EIO", this.#path, String(error));
     }
-    this.#size += to - from;
+    this.#size += feed.length;
   }
 
   /** Checksums guard the bytes from here on. */

@@ -19,7 +19,7 @@ function untilLink(world: World, replica: SimulatedServer, status: string) {
 Deno.test("INFO counts a replica's attempts to connect, and the time without a link", async () => {
   await simulate(async (world) => {
     const master = await world.start("master", MASTER);
-    const replica = await world.start("replica");
+    const replica = await world.start("replica", 'save ""');
     const figure = async (name: string) => Number(await replica.info(name));
     await master.call("CONFIG", "SET", "rdbcompression", "no");
     await master.call("SET", "key", "x".repeat(50_000));
