@@ -52,7 +52,7 @@ export class SharedPort {
     this.#retryMs = isOpen ? Infinity : nowMs + RETRY_MS;
     if (isOpen || isRetry) return;
     this.#server.log.cluster.warning(
-      `Cannot listen on the shared port ${port}. This node serves its own port, and takes that one when it is free. Sharing a port needs Linux, and Deno or Node.js 23.1`,
+      `Cannot listen on the shared port ${port}. This node serves its own port, and takes that one when it is free. Sharing a port needs Linux`,
     );
   }
 
