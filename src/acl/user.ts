@@ -221,7 +221,7 @@ export class User {
   /** Adds the selector that the rules between parentheses make. */
   #addSelector(rules: string): RuleProblem | undefined {
     const selector = this.#newSelector();
-    // Redis takes quotes that do not match for no rules at all.
+    // Redis would take quotes that do not match for no rules at all.
     const words = splitArguments(rules);
     if (words === null) return "syntax";
     for (const rule of words) {

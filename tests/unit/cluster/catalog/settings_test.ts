@@ -264,7 +264,7 @@ inCluster(
 inCluster(
   "a user with quotes in its name and rules can be rewritten and read back",
   async ({ servers: [node] }) => {
-    await node.call("ACL", "SETUSER", "o'brien", "on", '~a"b', "(+get ~c'd)");
+    await node.call("ACL", "SETUSER", "o'brien", "on", '~a"b', `(+get "~c'd")`);
     const before = await node.call("ACL", "LIST");
     await node.call("CONFIG", "REWRITE");
     node.kill();
