@@ -148,7 +148,7 @@ const SERVER: Readonly<Record<string, string>> = {
   'ByCount<Options, string, "PONG">': "ping",
   "string":
     "bgsave, replicaof, slaveof, acl dryrun, client list, script show, archive file, lsm backup, lsm checkpoint, lsm compact, lsm scrub",
-  "number": "commandlog len, slowlog len, lsm evict",
+  "number": "commandlog len, slowlog len, lsm evict, archive receipt",
   '"OK" | number': "client kill",
   "[seconds: string, microseconds: string]": "time",
   "Properties<number | Reply[]>":
@@ -169,6 +169,8 @@ const SERVER: Readonly<Record<string, string>> = {
     "latency latest",
   "[role: string, ...details: (string | number | string[][])[]]": "role",
   "[id: string, offset: number, timeMs: number]": "archive begin",
+  "[id: string, isDescendant: number, cluster: string, receipts: string[][]]":
+    "archive lineage",
   "(string | number | Reply[])[]": "archive status",
   "(string | number | Reply[])[] | string": "archive read",
   "[position: Reply[], files: string[][]] | null": "archive checkpoint",

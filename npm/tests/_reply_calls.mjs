@@ -196,6 +196,7 @@ memory DOCTOR; memory MALLOC-STATS; memory PURGE; memory STATS
 hotkeys GET; hotkeys START METRICS 1 NET; hotkeys STOP; hotkeys GET; hotkeys RESET; hotkeys STOP
 archive STATUS; position = archive BEGIN a; archive HOLD a @position.1
 set k v; archive READ @position.0 @position.1 @position.2; archive READ other 0 0
+archive RECEIPT a r @position.0; archive LINEAGE @position.0 @position.1 none
 archive REPORT 1 ONCE; archive RELEASE a
 lsm BACKUP copy; lsm STATS; lsm EVICT; lsm SCRUB; lsm COMPACT; lsm CHECKPOINT; archive CHECKPOINT
 save; bgsave SCHEDULE; bgrewriteaof; replicaof NO ONE; slaveof NO ONE; swapdb 2 3; flushdb; flushall

@@ -145,7 +145,7 @@ for (const release of RELEASES) {
       new DenoFiles(),
       `${directory}/nodes.conf.catalog`,
     );
-    assert(items.some(({ entry }) => entry.name === "app"));
+    assert(items.some(({ entry }) => entry?.name === "app"));
     await using server = await startOn(directory, "cluster_catalog");
     await until(server, ["CLUSTER", "INFO"], /cluster_state:ok/);
     using client = await server.connect();

@@ -235,6 +235,7 @@ async function runPair(tour: Tour): Promise<void> {
     `SET k v; MIGRATE 127.0.0.1 ${replica.port} k 0 60000 COPY
     LSM CHECKPOINT; LSM EVICT; LSM COMPACT; LSM SCRUB; LSM STATS; LSM BACKUP ${master.directory}/copy
     ARCHIVE READ ${id} ${offset} ${timeMs}; ARCHIVE HOLD a ${offset}; ARCHIVE STATUS
+    ARCHIVE RECEIPT a r ${id}; ARCHIVE LINEAGE ${id} ${offset} none
     ARCHIVE REPORT ${timeMs} once; ARCHIVE RELEASE a`,
   );
   let checkpoint;
