@@ -29,6 +29,10 @@ const KNOWN_OPTIONS: readonly KnownDifference[] = [
     why: "The test sets them.",
   },
   {
+    is: /^default of appendonly: yes, not no$/,
+    why: "AiKv keeps acknowledged writes through a crash by default.",
+  },
+  {
     is: /^default of propagation-error-behavior: stop, not ignore$/,
     why:
       "AiKv does not skip a write that fails on replay unless it is told to.",

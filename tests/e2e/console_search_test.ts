@@ -184,6 +184,7 @@ browserTest(
       "on",
       ">pw",
       "%R~app:*",
+      "%W~other:*",
       "+@read",
       "+@search",
       "+hello",
