@@ -101,7 +101,6 @@ export { type StoreFile, SwapFile, TableTransfer } from "./lsm/mod.ts";
 export { CURRENT } from "./lsm/mod.ts";
 export { LEDGER_FILE } from "./lsm/table_transfer.ts";
 export { ledgerInHeader } from "./rdb/ledger_field.ts";
-export { isEmptyRdb } from "./rdb/is_empty.ts";
 export type {
   CatalogKeeper,
   SavedCatalog,

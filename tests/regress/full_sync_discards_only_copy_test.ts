@@ -19,28 +19,23 @@ const copiesOf = async (server: SimulatedServer) =>
 const filesOf = ({ files }: SimulatedServer) =>
   [...files.contents.keys()].filter((path) => path.startsWith("rollback/"));
 
-/** A master with 50 keys, of which a restart finds only the first, and its replica. */
+/** A master without persistence and with 50 keys, and its replica. */
 async function prepare(world: World, settings: string) {
   const { master, replica } = await startPair(
     world,
     settings,
     "repl-backlog-size 16kb",
   );
-  const old = await world.start("old");
-  await old.call("SET", "key0", "old");
-  await old.call("SAVE");
-  old.kill();
-  master.files.put("dump.rdb", old.files.readFile("dump.rdb"));
   const write = async (count: number) => {
     await fill(world, master, "key", count);
     await inSync(world, master, replica);
     return await master.digest();
   };
-  const restartOld = async () => {
+  const restartEmpty = async () => {
     master.kill();
     await master.start();
     await inSync(world, master, replica);
-    assert.equal(await replica.call("DBSIZE"), 1);
+    assert.equal(await replica.call("DBSIZE"), 0);
   };
   const fallBehind = async () => {
     await replica.call("SAVE");
@@ -54,7 +49,7 @@ async function prepare(world: World, settings: string) {
     master,
     replica,
     write,
-    restartOld,
+    restartEmpty,
     fallBehind,
     digest: await write(50),
   };
@@ -83,13 +78,13 @@ const KINDS = { ...ENGINES, snapshots: "save 3600 1\n" };
 
 for (const [kind, settings] of Object.entries(KINDS)) {
   for (const mode of ["disabled", "swapdb", "flushdb"]) {
-    Deno.test(`a master that restarts with old data leaves a rollback copy: ${kind}, ${mode}`, () =>
+    Deno.test(`a master that restarts empty leaves a rollback copy: ${kind}, ${mode}`, () =>
       simulate(async (world) => {
-        const { replica, restartOld, digest } = await prepare(
+        const { replica, restartEmpty, digest } = await prepare(
           world,
           `${settings}repl-diskless-load ${mode}`,
         );
-        await restartOld();
+        await restartEmpty();
         replica.cutPower();
         await replica.start();
         assert.equal(await copiesOf(replica), 1);
@@ -102,10 +97,8 @@ for (const [kind, settings] of Object.entries(KINDS)) {
 for (const kind of ["memory", "snapshots"]) {
   Deno.test(`data that a failed sync has left only in files are set aside: ${kind}`, () =>
     simulate(async (world) => {
-      const { master, replica, restartOld, fallBehind, digest } = await prepare(
-        world,
-        `${KINDS[kind]}repl-diskless-load flushdb`,
-      );
+      const { master, replica, restartEmpty, fallBehind, digest } =
+        await prepare(world, `${KINDS[kind]}repl-diskless-load flushdb`);
       await master.call(
         "CONFIG",
         "SET",
@@ -117,7 +110,7 @@ for (const kind of ["memory", "snapshots"]) {
       await fallBehind();
       await world.until("loading", () => replica.server!.state.isLoading);
       assert.equal(await copiesOf(replica), 0);
-      await restartOld();
+      await restartEmpty();
       assert.equal(await open(world, replica), digest);
     }));
 }
@@ -164,20 +157,20 @@ for (
 
 Deno.test("only a greater loss pushes a copy out", () =>
   simulate(async (world) => {
-    const { replica, restartOld, write } = await prepare(
+    const { replica, restartEmpty, write } = await prepare(
       world,
       `${ENGINES.memory}rollback-max-size 25000`,
     );
-    await restartOld();
+    await restartEmpty();
     const first = filesOf(replica);
     for (let round = 0; round < 4; round++) {
       await write(15);
-      await restartOld();
+      await restartEmpty();
     }
     assert.equal(await copiesOf(replica), 3);
     assert.ok(first.every((path) => replica.files.stat(path) !== null));
     const digest = await write(80);
-    await restartOld();
+    await restartEmpty();
     assert.equal(await copiesOf(replica), 1);
     assert.equal(await open(world, replica), digest);
   }));
@@ -223,9 +216,9 @@ const OBSTACLES = {
 for (const [name, [settings, obstruct]] of Object.entries(OBSTACLES)) {
   Deno.test(`the sync continues without a copy: ${name}`, () =>
     simulate(async (world) => {
-      const { replica, restartOld } = await prepare(world, settings);
+      const { replica, restartEmpty } = await prepare(world, settings);
       obstruct(replica, world);
-      await restartOld();
+      await restartEmpty();
       assert.deepEqual(filesOf(replica), []);
       assert.equal(
         replica.log.some((line) => line.includes("without a rollback copy")),
@@ -245,11 +238,11 @@ const LIMITS = {
 for (const [name, tighten] of Object.entries(LIMITS)) {
   Deno.test(`a copy is deleted for ${name}`, () =>
     simulate(async (world) => {
-      const { replica, restartOld } = await prepare(
+      const { replica, restartEmpty } = await prepare(
         world,
         `${ENGINES.lsm}lsm-max-disk 20000`,
       );
-      await restartOld();
+      await restartEmpty();
       replica.advance(30 * 86_400_000);
       await world.run(2500);
       assert.equal(await copiesOf(replica), 1);
@@ -272,7 +265,7 @@ for (const [engine, settings] of Object.entries(ENGINES)) {
         replica.cutPower();
         await replica.start();
         await inSync(world, master, replica);
-        assert.equal(await open(world, replica, 0), digest);
+        assert.equal(await open(world, replica), digest);
         assert.equal(
           replica.files.readDirectory("rollback").length,
           2 * await copiesOf(replica),

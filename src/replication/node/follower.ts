@@ -74,8 +74,6 @@ export class Follower implements Copy {
   #db = 0;
   /** The data are what the history says up to the offset. */
   #isWhole = true;
-  /** A command has named the master, and the stream has not begun since. */
-  #isOrdered = false;
   /** How much of the history the disk has. */
   #syncedOffset = 0;
   /** Place that the disk had not reached when the master was last told. */
@@ -163,7 +161,6 @@ export class Follower implements Copy {
     }
     this.#disconnectBlocked(address);
     this.#become(address, { takeover });
-    this.#isOrdered = true;
     if (wasMaster) this.onRoleChange();
     this.#server.updateAdmission();
     this.#server.config.assign("replicaof", [host, String(port)]);
@@ -421,12 +418,7 @@ export class Follower implements Copy {
       stream.close();
     };
     const { isInPlace = false, isBehind } = directed ?? {};
-    const protect = async (isEmpty: boolean) => {
-      if (directed === undefined && !this.#isOrdered) {
-        this.#guard.refuseEmptiedMaster(position, isEmpty);
-      }
-      await this.#guard.protect(position, isBehind);
-    };
+    const protect = () => this.#guard.protect(position, isBehind);
     const options = { isSameHistory, isInPlace, protect, onReplace };
     const taking = this.#intake.take(transfer, options);
     this.#server.trace.follow("full sync", taking);
@@ -463,7 +455,6 @@ export class Follower implements Copy {
       // They are to learn the new name, and can go on at once.
       this.#replicas.disconnectAll();
     }
-    this.#isOrdered = false;
     // After a promotion the others can be served from it.
     stream.open();
     const { remoteAddress, localAddress, isUnix } = socket;

@@ -26,8 +26,6 @@ export class RollbackGuard {
   readonly #server: Server;
   readonly #stream: ReplicationStream;
   #old: OldData | undefined = undefined;
-  /** The history of a master that came back empty. It stays refused when it gets writes. */
-  #refusedId: string | undefined = undefined;
 
   constructor(server: Server, stream: ReplicationStream) {
     this.#server = server;
@@ -51,25 +49,6 @@ export class RollbackGuard {
     const { isOnlyInFiles } = this.#server.get(Storage).rollback;
     if (old !== undefined && (isSame || isOnlyInFiles)) return old;
     return this.#old = { id, offset, changes, keys: this.#countKeys() };
-  }
-
-  /**
-   * Throws {@linkcode LinkLost} if the master has lost its data and this server persists
-   * them. It is for a sync that no command has asked for.
-   */
-  refuseEmptiedMaster({ id }: Position, isEmpty: boolean): void {
-    if (id !== this.#refusedId) {
-      const { appendOnly, snapshots } = this.#server.get(Storage);
-      const isPersistent = appendOnly.control.isWanted ||
-        snapshots.saving.hasSavePoints;
-      if (!isEmpty || !isPersistent || id === this.#stream.history.id) return;
-      if (this.#countKeys() === 0) return;
-      this.#refusedId = id;
-    }
-    throw new LinkLost(
-      "Refusing a full sync, because the master has started without data and this replica may have the only copy. To keep it, run REPLICAOF NO ONE here and make the master a replica. To discard it, run REPLICAOF NO ONE and then REPLICAOF with the master's address.",
-      true,
-    );
   }
 
   /**

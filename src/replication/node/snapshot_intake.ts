@@ -6,7 +6,6 @@
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import {
   fileSource,
-  isEmptyRdb,
   noData,
   type RdbSource,
   temporaryName,
@@ -27,12 +26,8 @@ export interface IntakeOptions {
   readonly isSameHistory: boolean;
   /** The old data stay until the new ones take their place in one step. */
   readonly isInPlace: boolean;
-  /**
-   * Resolves when the old data and their files may be touched.
-   *
-   * @param isEmpty the snapshot is known to have no data
-   */
-  protect(isEmpty: boolean): Promise<void>;
+  /** Resolves when the old data and their files may be touched. */
+  protect(): Promise<void>;
   /** Called just before the old data go. */
   onReplace(): void;
 }
@@ -112,14 +107,8 @@ export class SnapshotIntake {
   }
 
   /** A rollback copy is finished even if the link ends meanwhile, so that the next attempt has it. */
-  async #protect(
-    signal: AbortSignal,
-    options: IntakeOptions,
-    received?: string,
-  ): Promise<void> {
-    const { files } = this.#server;
-    const isEmpty = received !== undefined && isEmptyRdb(files, received);
-    if (!signal.aborted) await options.protect(isEmpty);
+  async #protect(signal: AbortSignal, options: IntakeOptions): Promise<void> {
+    if (!signal.aborted) await options.protect();
     if (signal.aborted) throw new LinkLost("attempt cancelled");
   }
 
@@ -170,9 +159,9 @@ export class SnapshotIntake {
         "Cannot write the master's snapshot to disk",
       );
     });
-    await this.#protect(signal, options, received).catch((error) => {
+    await this.#protect(signal, options).catch((error) => {
       this.#remove(received);
-      throw lostBy(error, `Failed trying to open the received DB ${received}`);
+      throw error;
     });
     const isTemporary = !startsFromSnapshot;
     const path = isTemporary ? received : values.dbfilename;

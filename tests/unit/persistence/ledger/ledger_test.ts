@@ -4,10 +4,8 @@ import { strict as assert } from "node:assert";
 import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
 import { SLOT_COUNT } from "../../../../src/core/mod.ts";
 import { Feed } from "../../../../src/effects/mod.ts";
-import {
-  isEmptyRdb,
-  type TransactionLedger,
-} from "../../../../src/persistence/mod.ts";
+import type { TransactionLedger } from "../../../../src/persistence/mod.ts";
+import { LEDGER_AUX } from "../../../../src/persistence/rdb/bytes.ts";
 import { Apply } from "../../../../src/persistence/node/apply.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import {
@@ -238,12 +236,14 @@ Deno.test("a record counts as a change, and as data in an RDB file", async () =>
   const test = await started(files);
   const client = test.connect();
   await client.send("SAVE");
-  assert(isEmptyRdb(files, "dump.rdb"));
+  const isSaved = () =>
+    fromBytes(files.readFile("dump.rdb")).includes(LEDGER_AUX);
+  assert(!isSaved());
   const { ledger } = test.server.get(Storage);
   ledger.decide(decided("d"));
   assert.match(await client.send("INFO persistence"), /last_save:1\r/);
   await client.send("SAVE");
-  assert(!isEmptyRdb(files, "dump.rdb"));
+  assert(isSaved());
 });
 
 Deno.test("only a log or a master applies records, also among commands for Redis", async () => {
