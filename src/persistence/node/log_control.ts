@@ -192,6 +192,11 @@ export class LogControl {
     }
   }
 
+  /** Memory has the data of the RDB file. Until the log has its base, a restart must prefer that file. */
+  noteSnapshotLoaded(): void {
+    if (this.#parts.watermark.needsBase) this.retirement.record("superseded");
+  }
+
   /** A base or a checkpoint is on the disk, and the log has everything since. */
   noteBase(): void {
     const { aof, watermark } = this.#parts;

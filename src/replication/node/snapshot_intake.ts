@@ -177,7 +177,7 @@ export class SnapshotIntake {
       ? "keep"
       : "replace";
     try {
-      return await this.#load(
+      const db = await this.#load(
         {
           totalBytes: source.totalBytes,
           read: (bytes) => source.read(bytes),
@@ -187,6 +187,11 @@ export class SnapshotIntake {
         { oldData, signal, onReplace: options.onReplace },
         "disk",
       );
+      // The shard protocol expects a node to restart from its log.
+      if (!isTemporary && !values.clusterEnabled) {
+        this.#storage.appendOnly.control.noteSnapshotLoaded();
+      }
+      return db;
     } finally {
       if (isTemporary) this.#remove(path);
       else if (
