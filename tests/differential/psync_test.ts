@@ -32,6 +32,8 @@ const POLL_MS = 50;
 
 const OPTIONS = [
   ...["--enable-debug-command", "yes", "--save", "3600 1"],
+  // Both have Redis's default. With a log, AiKv needs fewer full syncs after a kill.
+  ...["--appendonly", "no"],
   ...["--repl-diskless-sync-delay", "0"],
   // Nothing may be in a stream but what the test writes.
   ...["--repl-ping-replica-period", "3600", "--repl-timeout", "36000"],
