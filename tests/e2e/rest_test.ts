@@ -127,6 +127,11 @@ Deno.test("SCAN WITHTYPE runs in its place in a pipeline, with the user's permis
   ]);
   assert.match(await rest.ask("/scan/x/withtype"), /^400 .*invalid cursor/);
   await rest.admin.call("ACL", "SETUSER", "u", "on", ">p", "~a*", "+@all");
+  assert.equal(
+    await rest.ask("/", scan, bearer("u:p")),
+    '200 {"result":["0",[]]}',
+  );
+  await rest.admin.call("ACL", "SETUSER", "u", "~w*", "-type");
   assert.match(await rest.ask("/", scan, bearer("u:p")), /^400 .*NOPERM/);
 });
 

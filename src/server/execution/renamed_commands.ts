@@ -13,9 +13,10 @@ import {
   type CommandTable,
   FLAG_BITS,
 } from "../../framework/entries.ts";
+import type { AccessControl } from "../../framework/services/clients.ts";
 
-/** Knows the password that the nodes of a cluster derive from their secret. */
-interface NodeLogins {
+interface Access extends Pick<AccessControl, "findDenial"> {
+  /** Knows the password that the nodes of a cluster derive from their secret. */
   unlistedUser(name: string, password: string): User | undefined;
 }
 
@@ -30,14 +31,14 @@ const EXPORTS = ["archive", "ft._dump"];
 export class RenamedCommands {
   readonly #core: Core;
   readonly #table: CommandTable;
-  readonly #access: NodeLogins;
+  readonly #access: Access;
   /** The addresses of the renamed commands' own names in the core. */
   readonly #addresses = new Map<CommandEntry, number>();
   readonly #exempted = new WeakSet<Client | User>();
   readonly #tools = new WeakSet<Client>();
   readonly #nameBytesMax: number;
 
-  constructor(core: Core, table: CommandTable, access: NodeLogins) {
+  constructor(core: Core, table: CommandTable, access: Access) {
     this.#core = core;
     this.#table = table;
     this.#access = access;
