@@ -15,7 +15,9 @@ const CURSOR_PAGE = "[page: AggregateReply, cursor: number]";
 
 const KEYS_AND_STRINGS: Readonly<Record<string, string>> = {
   '"OK" | "NOKEY"': "migrate",
-  "string | null": "dump, digest",
+  "string | null": "digest",
+  "string | Uint8Array | null": "dump",
+  "string | Uint8Array": "function dump",
   "[cursor: string, keys: string[]]": "bless scan, clusterscan",
   "[local: number, replicas: number]": "waitaof",
   'When<Options, "STORE", number, When<Options, "GET", (string | null)[], string[]>>':
@@ -94,8 +96,8 @@ const SKETCHES: Readonly<Record<string, string>> = {
   '"OK"': "cf.compact",
   "Properties<number | null>": "bf.info",
   "Properties": "cf.info, cms.info, topk.info, tdigest.info",
-  "[iterator: number, chunk: string]": "bf.scandump",
-  "[iterator: number, chunk: string | null]": "cf.scandump",
+  "[iterator: number, chunk: string | Uint8Array]": "bf.scandump",
+  "[iterator: number, chunk: string | Uint8Array | null]": "cf.scandump",
   "(string | null)[]": "topk.add",
   "(string | null | Error)[]": "topk.incrby",
   "ByCount<Options, Properties, string[]>": "topk.list",
@@ -172,7 +174,7 @@ const SERVER: Readonly<Record<string, string>> = {
   "[id: string, isDescendant: number, cluster: string, receipts: string[][]]":
     "archive lineage",
   "(string | number | Reply[])[]": "archive status",
-  "(string | number | Reply[])[] | string": "archive read",
+  "(string | Uint8Array | number | Reply[])[] | string": "archive read",
   "[position: Reply[], files: string[][]] | null": "archive checkpoint",
   "[start: number, end: number, ...nodes: [host: string, port: number, id: string, more: Reply[]][]][]":
     "cluster slots",
