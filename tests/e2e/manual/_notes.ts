@@ -204,7 +204,7 @@ export const NOTES = {
       at: "SHUTDOWN",
       before: `interrupt $sentinel && redis-cli -h 10.0.0.5 REPLICAOF NO ONE &&
         cp /etc/aikv.conf /etc/redis/redis.conf && mkdir redis && echo "dir $PWD/redis" >>/etc/redis/redis.conf &&
-        serve redis-server /etc/redis/redis.conf`,
+        serve redis-server /etc/redis/redis.conf && redis-cli SET 'a key' moved`,
     },
     ...["MIGRATE", "RESTORE"].map((at) => ({
       at,
