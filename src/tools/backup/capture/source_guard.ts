@@ -14,7 +14,7 @@ import {
 } from "../archive/ownership.ts";
 import { Refusal } from "../errors.ts";
 import type { Chain } from "./chain.ts";
-import { SourceNode } from "./source_node.ts";
+import { askNode, type SourceNode } from "./source_node.ts";
 import type { Shard } from "./topology.ts";
 
 /** Methods reject with `ServerError`. */
@@ -29,21 +29,10 @@ export class SourceGuard {
     this.#connect = connect;
   }
 
-  async #use<Result>(
-    endpoint: Endpoint,
-    call: (node: SourceNode) => Promise<Result>,
-  ): Promise<Result> {
-    const node = new SourceNode(endpoint, this.#connect);
-    try {
-      return await node.server.retry(() => call(node));
-    } finally {
-      node.server.close();
-    }
-  }
-
   #ask(endpoint: Endpoint): Promise<Candidate> {
-    return this.#use(
+    return askNode(
       endpoint,
+      this.#connect,
       (node) => node.candidate(this.#ownership.ancestor),
     );
   }
@@ -76,8 +65,9 @@ export class SourceGuard {
         // Beginning a chain can change the replication ID, which may be all that admitted it.
         const { archiveId, receipt } = this.#ownership;
         if (receipt === undefined) return;
-        await this.#use(
+        await askNode(
           shard.master,
+          this.#connect,
           (node) => node.giveReceipt(archiveId, `${INHERITED}${receipt}`),
         );
         return;

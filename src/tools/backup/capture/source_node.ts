@@ -224,3 +224,17 @@ export class SourceNode {
     return await this.#call("FILE", name, offset) as Uint8Array ?? undefined;
   }
 }
+
+/** Asks a node over a connection of its own, and again if that is dropped. */
+export async function askNode<Answer>(
+  endpoint: Endpoint,
+  connect: Connect,
+  ask: (node: SourceNode) => Promise<Answer>,
+): Promise<Answer> {
+  const node = new SourceNode(endpoint, connect);
+  try {
+    return await node.server.retry(() => ask(node));
+  } finally {
+    node.server.close();
+  }
+}

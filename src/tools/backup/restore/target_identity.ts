@@ -15,7 +15,7 @@ import {
   receiptOf,
 } from "../archive/ownership.ts";
 import type { Track } from "../archive/timeline.ts";
-import { SourceNode } from "../capture/source_node.ts";
+import { askNode, type SourceNode } from "../capture/source_node.ts";
 import { Refusal } from "../errors.ts";
 import { timeText } from "../words.ts";
 import type { ChosenPoint } from "./point.ts";
@@ -25,14 +25,11 @@ function askMasters<Answer>(
   connect: Connect,
   ask: (node: SourceNode) => Promise<Answer>,
 ): Promise<Answer[]> {
-  return Promise.all(cluster.map.masters.map(async (master) => {
-    const node = new SourceNode(cluster.endpointOf(master), connect);
-    try {
-      return await node.server.retry(() => ask(node));
-    } finally {
-      node.server.close();
-    }
-  }));
+  return Promise.all(
+    cluster.map.masters.map((master) =>
+      askNode(cluster.endpointOf(master), connect, ask)
+    ),
+  );
 }
 
 /** A master of the target. */
