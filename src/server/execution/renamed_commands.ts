@@ -126,7 +126,7 @@ export class RenamedCommands {
     const { x } = this.#core;
     if (renamed.size === 0 || x.frameCount() === 0) return -1;
     const name = lowerCase(this.#word(0));
-    const command = names.get(name) ?? renamed.get(name);
+    const command = this.#table.byAnyName(name);
     const address = command && this.#addresses.get(command);
     if (command === undefined || address === undefined) return -1;
     let entry: CommandEntry | undefined = command;

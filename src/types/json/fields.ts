@@ -66,7 +66,7 @@ export function omitsFirstPoint(selector: string): boolean {
   return selector[0] === "$" && isLegacyPath(selector);
 }
 
-/** The path that a stored definition stands for. Releases up to 0.6.0 took invalid UTF-8 for U+FFFD. */
+/** The path that a stored definition or a logged command stands for. Releases up to 0.6.0 took invalid UTF-8 for U+FFFD. */
 export function storedPath(selector: ByteString): ByteString {
   return fromText(toText(selector));
 }

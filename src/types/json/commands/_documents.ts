@@ -14,12 +14,8 @@ import {
   pathNotText,
   type Span,
 } from "../../../json/mod.ts";
-import {
-  type ByteString,
-  decodeText,
-  fromText,
-  toText,
-} from "../../../base/byte_string.ts";
+import { type ByteString, decodeText } from "../../../base/byte_string.ts";
+import { storedPath } from "../fields.ts";
 import type { Call } from "../../../framework/call.ts";
 import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
@@ -72,10 +68,10 @@ export function pathText(call: Call, index: number): ByteString {
   }
   const path = call.argText(index);
   if (call.isReplay && dropsMark(call, path)) {
-    return asReplayed(path.slice(BYTE_ORDER_MARK.length));
+    return storedPath(path.slice(BYTE_ORDER_MARK.length));
   }
   if (decodeText(path) !== undefined) return path;
-  if (call.isReplay) return asReplayed(path);
+  if (call.isReplay) return storedPath(path);
   throw pathNotText();
 }
 
@@ -83,11 +79,6 @@ export function pathText(call: Call, index: number): ByteString {
 export function dropsMark(call: Call, path: ByteString): boolean {
   return call.services.json.work.semantics < 3 &&
     path.startsWith(BYTE_ORDER_MARK);
-}
-
-/** Releases up to 0.6.0 ran a path with U+FFFD for its invalid bytes. */
-function asReplayed(path: ByteString): ByteString {
-  return fromText(toText(path));
 }
 
 export function pathAt(call: Call, index: number): JsonPath {
