@@ -1,6 +1,5 @@
 /** A subscription, or another call whose replies have no end. */
 
-import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, valueOf } from "../../src/base/resp/values.ts";
 import { rejection } from "../../src/sharing/errors.ts";
@@ -35,8 +34,8 @@ export interface Feed {
 /** Resolves at the first reply, or rejects with it. Each owner begins with such a reply. */
 export function follow(link: Link, feed: Feed): Promise<Subscription> {
   const { verb, connection, command, strings, take } = feed;
-  const started = withResolvers<Subscription | Promise<never>>();
-  const ended = withResolvers<void>();
+  const started = Promise.withResolvers<Subscription | Promise<never>>();
+  const ended = Promise.withResolvers<void>();
   let hasStarted = false;
   let isWanted = true;
   const close = (): Promise<void> => {

@@ -2,7 +2,6 @@
 
 import type { Stream } from "../../src/base/interfaces.ts";
 import { memoryStreams } from "../../src/base/memory_stream.ts";
-import { withResolvers } from "../../src/base/newer_builtins.ts";
 import { type Call, SHARED, type Verb } from "../../src/sharing/calls.ts";
 import {
   closed,
@@ -88,7 +87,7 @@ export class Link {
   #onJoined: ((result: Settings | Failure) => void)[] = [];
 
   constructor(place: Place, options: OpenOptions) {
-    const { promise, resolve, reject } = withResolvers<void>();
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { config = {}, exclusive, timeout } = options;
     this.#place = place;
     this.#options = options;

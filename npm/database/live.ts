@@ -1,6 +1,5 @@
 /** A live query: a read that runs again whenever the server's tracking reports one of its keys. */
 
-import { withResolvers } from "../../src/base/newer_builtins.ts";
 import { closed, invalid } from "../../src/sharing/errors.ts";
 import type { Command, LiveOptions, Subscription } from "../aikv.d.ts";
 import { warn } from "../options.ts";
@@ -40,7 +39,7 @@ export async function live(
   const command = prefixes.length === 0 ? [] : partsOf(prefixes);
   const connection = link.member.newConnection();
   const reader = new Caller(link, connection);
-  const first = withResolvers<void>();
+  const first = Promise.withResolvers<void>();
   let [isFirst, isRunning, isStale, isEnded] = [true, false, false, false];
   /** One read is under way at a time, and one more covers all changes during it. */
   const run = async (): Promise<void> => {

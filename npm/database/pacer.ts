@@ -1,7 +1,5 @@
 /** Shares the event loop between a database and its application. */
 
-import { withResolvers } from "../../src/base/newer_builtins.ts";
-
 /** Calls are answered in microtasks for so long; then timers and sockets get a turn. */
 const SLICE_MS = 4;
 /** Between two looks whether the process may end. */
@@ -16,7 +14,7 @@ export class Pacer {
   busyCount = 0;
   /** The time of the first call in this iteration of the event loop, if there was one. */
   #startMs: number | undefined = undefined;
-  #nextTurn: ReturnType<typeof withResolvers<void>> | undefined = undefined;
+  #nextTurn: PromiseWithResolvers<void> | undefined = undefined;
   #hold: ReturnType<typeof setInterval> | undefined = undefined;
 
   /** To be awaited before anything is sent. */
@@ -27,7 +25,7 @@ export class Pacer {
       setImmediate(this.#endTurn);
     }
     if (nowMs - this.#startMs < SLICE_MS) return undefined;
-    return (this.#nextTurn ??= withResolvers()).promise;
+    return (this.#nextTurn ??= Promise.withResolvers()).promise;
   };
 
   /** Keeps the process alive until some work has ended. */

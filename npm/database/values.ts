@@ -2,7 +2,6 @@
 
 import { Buffer } from "node:buffer";
 import { inspect } from "node:util";
-import { asBuffer, hasLoneSurrogate } from "../../src/base/newer_builtins.ts";
 import type { Part } from "../../src/base/resp/encoder.ts";
 import { type Strings, textAt, utf8At } from "../../src/base/resp/values.ts";
 import { invalid, ReplyError } from "../../src/sharing/errors.ts";
@@ -11,7 +10,7 @@ const error = (bytes: Uint8Array, start: number, end: number): ReplyError =>
   new ReplyError(utf8At(bytes, start, end));
 
 const bufferAt = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
-  Buffer.from(asBuffer(bytes).subarray(start, end));
+  Buffer.from(bytes.subarray(start, end));
 
 /** What is not UTF-8 stays bytes: an error would lose a value that the command has removed. */
 export const AS_TEXT: Strings<string | Uint8Array | Error> = {
@@ -52,7 +51,7 @@ function copyOf(view: ArrayBufferView): Uint8Array {
 export function partOf(arg: unknown): Part {
   if (typeof arg === "string") {
     if (isShortAscii(arg)) return arg;
-    if (!hasLoneSurrogate(arg)) return Buffer.from(arg);
+    if (arg.isWellFormed()) return Buffer.from(arg);
     throw invalid(
       `${
         shown(arg)

@@ -2,7 +2,6 @@
 
 import { EXIT_OK } from "../../src/base/exit_code.ts";
 import type { Files } from "../../src/base/interfaces.ts";
-import { withResolvers } from "../../src/base/newer_builtins.ts";
 import type { Platform, SetTimer } from "../../src/base/platform.ts";
 import type { OpenOptions } from "../aikv.d.ts";
 import { closed, type Failure } from "../../src/sharing/errors.ts";
@@ -38,7 +37,7 @@ export class Guest {
 
   constructor(host: Platform, files: Files, { config, onLog }: OpenOptions) {
     this.log = new LogTail(config?.logfile);
-    const { promise, resolve } = withResolvers<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.released = promise;
     this.#release = resolve;
     this.note = (line) => {

@@ -1,7 +1,5 @@
 /** Makes X.509 certificates (RFC 5280) in DER (X.690), with ECDSA keys on P-256. */
 
-import { toBase64 } from "./newer_builtins.ts";
-
 export const CURVE = { name: "ECDSA", namedCurve: "P-256" } as const;
 
 /** PEM texts. */
@@ -112,7 +110,7 @@ function extensions({ names, uris = [] }: Statement): Bytes {
 }
 
 function pem(label: string, bytes: Uint8Array): string {
-  const lines = toBase64(bytes).match(/.{1,64}/g)!.join("\n");
+  const lines = bytes.toBase64().match(/.{1,64}/g)!.join("\n");
   return `-----BEGIN ${label}-----\n${lines}\n-----END ${label}-----\n`;
 }
 

@@ -1,7 +1,6 @@
 /** The commands of a request in Upstash's REST protocol. */
 
 import { decodeText, fromText } from "../base/byte_string.ts";
-import { hasLoneSurrogate } from "../base/newer_builtins.ts";
 import type { Part } from "../base/resp/encoder.ts";
 
 /** The status and the text of a response that has no results. */
@@ -148,7 +147,7 @@ function commandOf(values: unknown[]): Command | string {
   if (values.length === 0 || values.some((one) => typeof one === "object")) {
     return MALFORMED;
   }
-  if (values.some((one) => typeof one === "string" && hasLoneSurrogate(one))) {
+  if (values.some((one) => typeof one === "string" && !one.isWellFormed())) {
     return "ERR an argument has a lone surrogate, which UTF-8 cannot encode";
   }
   return values.some(isInexact)

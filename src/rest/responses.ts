@@ -3,7 +3,6 @@
  * long reply stays in the core, where it is accounted and shared like that of any client.
  */
 
-import { asBuffer } from "../base/newer_builtins.ts";
 import { CR, LF, LINE_END_BYTES } from "../base/resp/encoder.ts";
 import { elementsOf, isError, ReplyScanner } from "../base/resp/replies.ts";
 import {
@@ -35,7 +34,7 @@ const validTextAt = (bytes: Uint8Array, start: number, end: number): string =>
 /** For a reply of which `isText` is true. */
 const AS_TEXT: Strings<string> = { text: validTextAt, error: validTextAt };
 const base64At = (bytes: Uint8Array, start: number, end: number): string =>
-  asBuffer(bytes).toString("base64", start, end);
+  bytes.subarray(start, end).toBase64();
 /** Clients decode every string of an array, so an error there is encoded too. */
 const AS_BASE64: Strings<string> = { text: base64At, error: base64At };
 

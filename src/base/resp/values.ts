@@ -1,7 +1,7 @@
 /** Decodes a complete reply, in RESP2 or RESP3, to JavaScript values. */
 
+import { Buffer } from "node:buffer";
 import { decodeText } from "../byte_string.ts";
-import { asBuffer } from "../newer_builtins.ts";
 import { latin1FromBytes } from "../latin1.ts";
 import { CR, LINE_END_BYTES, ZERO } from "./encoder.ts";
 import { ReplyError } from "./replies.ts";
@@ -38,7 +38,8 @@ export function textAt(
 
 /** The text of a message for people, or of what is known to be UTF-8. Invalid bytes become U+FFFD. */
 export function utf8At(bytes: Uint8Array, start: number, end: number): string {
-  return asBuffer(bytes).toString("utf8", start, end);
+  return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start)
+    .toString();
 }
 
 /** The place in the reply that is being decoded. */

@@ -3,7 +3,6 @@
  * (docs/internals/formats/catalog.md).
  */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
 import { STORE_OPERATIONS_MAX } from "../../base/limits.ts";
@@ -60,7 +59,7 @@ export const OVERSIZED = "";
 export const UNVERSIONED = -1;
 
 export function digestOf(text: string): string {
-  return toHex(sha1(toBytes(text)));
+  return sha1(toBytes(text)).toHex();
 }
 
 /** A short digest, which is empty for an absent value. */

@@ -1,6 +1,5 @@
 /** The subscriber's end of a feed (frame_stream.ts), which reopens its flow when that is lost. */
 
-import { withResolvers } from "../../base/newer_builtins.ts";
 import { FEED_BYTES_MAX } from "../../base/limits.ts";
 import type { FlowEvents } from "../bus/flow.ts";
 import { FrameError } from "../bus/frame_reader.ts";
@@ -123,7 +122,7 @@ export class Feed implements FlowEvents {
   }
 
   #sync(isFence: boolean): Promise<void> {
-    const { promise, resolve } = withResolvers<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     const frame = this.#syncFrame();
     const end = () => {
       clearTimeout(timer);

@@ -3,13 +3,12 @@
  * it: `{…,"check":"<16 hex digits of the SHA-1>"}`. Files without one are accepted.
  */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import { sha1 } from "../../base/sha1.ts";
 
 const CHECK_DIGITS = 16;
 
 function checkOf(text: string): string {
-  return toHex(sha1(new TextEncoder().encode(text))).slice(0, CHECK_DIGITS);
+  return sha1(new TextEncoder().encode(text)).toHex().slice(0, CHECK_DIGITS);
 }
 
 /** The contents of a file for the text of an object that is not empty. */

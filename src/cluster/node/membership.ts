@@ -3,7 +3,6 @@
  * is always a member of one, at first of one that it has founded itself.
  */
 
-import { withResolvers } from "../../base/newer_builtins.ts";
 import { randomId } from "../../base/random_id.ts";
 import { type Entry, StoreError } from "../metadata_store/store.ts";
 import {
@@ -184,7 +183,7 @@ export class Membership {
   ): Promise<boolean> {
     const key = clusterKey(ids.cluster);
     let isDone = false;
-    const { promise, resolve } = withResolvers<void>();
+    const { promise, resolve } = Promise.withResolvers<void>();
     this.#moving = promise;
     try {
       const value = documentText(document);

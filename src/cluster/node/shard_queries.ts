@@ -4,7 +4,6 @@
  * exactly those throughout, so the replies cover every slot once.
  */
 
-import { withResolvers } from "../../base/newer_builtins.ts";
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../base/client_error.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
@@ -135,7 +134,7 @@ export class ShardQueries implements SeriesShards {
     timeoutMs = 0,
   ): Promise<Uint8Array[]> {
     const errands = this.#node.forwarding.errandsOf(client, isRepeatable);
-    const late = withResolvers<never>();
+    const late = Promise.withResolvers<never>();
     const timer = timeoutMs === 0 ? undefined : setTimeout(
       () => late.reject(new ClientError(TIMED_OUT)),
       Math.min(timeoutMs + REPLY_MS, TIMER_MS_MAX),

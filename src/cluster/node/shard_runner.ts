@@ -6,7 +6,6 @@
  * released go on at once.
  */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import { toBytes } from "../../base/byte_string.ts";
@@ -123,7 +122,7 @@ export interface ShardReplication {
 
 /** Name of the history of a leadership, the same for all members. */
 export function historyOf(shard: string, epoch: number): string {
-  return toHex(sha1(toBytes(`${shard}:${epoch}`)));
+  return sha1(toBytes(`${shard}:${epoch}`)).toHex();
 }
 
 /** A tick leaves the next heartbeat so much time to make it needless. */

@@ -6,7 +6,6 @@
  *     {"format":2,"base":"<SHA-1 of the base>","delta":[[0,1],"\"changes\":13",[2,940]]}
  */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
 
@@ -48,7 +47,7 @@ export class DeltaBase {
 
   constructor(text: string) {
     this.text = text;
-    this.digest = toHex(sha1(toBytes(text)));
+    this.digest = sha1(toBytes(text)).toHex();
     this.#tokens = text.split(",");
   }
 

@@ -1,6 +1,5 @@
 /** Commands that help to write rules. */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
@@ -98,7 +97,7 @@ function aclGenpassHandler(call: Call): void {
   const digits = Math.ceil(bits / 4);
   const bytes = new Uint8Array(Math.ceil(digits / 2));
   call.services.random.fill(bytes);
-  call.reply.text(toHex(bytes).slice(0, digits));
+  call.reply.text(bytes.toHex().slice(0, digits));
 }
 
 function aclDryrunHandler(call: Call): void {

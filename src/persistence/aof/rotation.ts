@@ -4,7 +4,6 @@
  * that is written to. Effects gather in the writer's buffer meanwhile.
  */
 
-import { withResolvers } from "../../base/newer_builtins.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import { type AofDirectory, AofError } from "./directory.ts";
 import type { IncrFile } from "./incr_file.ts";
@@ -28,7 +27,7 @@ export interface RotationParts {
 export class Rotation {
   readonly #parts: RotationParts;
   readonly #before: Manifest;
-  readonly #outcome = withResolvers<void>();
+  readonly #outcome = Promise.withResolvers<void>();
   #isPending = true;
   #isAtWork = true;
 

@@ -1,6 +1,5 @@
 /** Work on tables with a module instance of its own, in whatever thread this is. */
 
-import { detach } from "../../base/newer_builtins.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { type LsmCore, present } from "../../core/mod.ts";
 import { BlockFiles, HUGE_BYTES, ReadAhead } from "./block_files.ts";
@@ -133,7 +132,7 @@ export class LocalTables implements TableWorker {
         this.#core.u8.set(chunk, ptr >>> 0);
         this.#expectFound(x.batchAddChunk(batch, ptr, chunk.length));
         // Frees the chunk without waiting for the garbage collector.
-        detach(chunk.buffer);
+        chunk.buffer.transfer(0);
       }
       if (!x.batchSort(batch)) present(0);
       await this.#fill(

@@ -1,6 +1,5 @@
 /** The start of a server with the LSM engine: it opens the store, and fills a new one. */
 
-import { toHex } from "../../base/newer_builtins.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Platform } from "../../base/platform.ts";
 import { absolutePath } from "../../config/mod.ts";
@@ -43,7 +42,7 @@ export async function openEngine(
           }),
         ),
     }, {
-      seed: toHex(seed),
+      seed: seed.toHex(),
       tablesMax: openTablesMax(platform.openFilesMax()),
     });
     return true;

@@ -1,6 +1,5 @@
 /** Compares the users of nodes that forward, since any of them gives access to all data. */
 
-import { groupBy } from "../../base/newer_builtins.ts";
 import {
   byteStringsOf,
   ignoreServerError,
@@ -37,7 +36,7 @@ export async function compareUsers(
   const lists = (await Promise.all(
     reports.map((report) => usersOf(connections, report)),
   )).filter((list) => list !== undefined);
-  const differing = [...groupBy(lists.flat(), (line) => line)]
+  const differing = [...Map.groupBy(lists.flat(), (line) => line)]
     .filter(([, copies]) => copies.length < lists.length)
     .map(([line]) => quoted(line.split(" ")[1]));
   const names = [...new Set(differing)].sort();

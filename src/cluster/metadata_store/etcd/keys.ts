@@ -1,14 +1,13 @@
 /** Keys of the store as etcd has them: behind a prefix that is the store's, and in base64. */
 
 import { Buffer } from "node:buffer";
-import { toBase64 } from "../../../base/newer_builtins.ts";
 import { decodeText } from "../../../base/byte_string.ts";
 import type { Entry } from "../store.ts";
 
 const encoder = new TextEncoder();
 
 export function encode(text: string): string {
-  return toBase64(encoder.encode(text));
+  return encoder.encode(text).toBase64();
 }
 
 /** What is not UTF-8 was not written by a node, and reads as empty. */
@@ -43,10 +42,10 @@ export class EtcdKeys {
   /** All keys that begin with `prefix`. */
   under(prefix: string): { readonly key: string; readonly range_end: string } {
     const bytes = encoder.encode(this.#root + prefix);
-    const key = toBase64(bytes);
+    const key = bytes.toBase64();
     // UTF-8 has no byte 255, so this is the next prefix of that length.
     bytes[bytes.length - 1]++;
-    return { key, range_end: toBase64(bytes) };
+    return { key, range_end: bytes.toBase64() };
   }
 
   /** Entry of a message's `kv`. */

@@ -13,7 +13,6 @@
  */
 
 import { decodeText, fromBytes } from "../../../base/byte_string.ts";
-import { toHex } from "../../../base/newer_builtins.ts";
 import { sha1 } from "../../../base/sha1.ts";
 import { FORMATS, newerFormatText } from "../../topology/formats.ts";
 import { NewerStoreError, StoreError, type Transaction } from "../store.ts";
@@ -53,7 +52,7 @@ function encodeLine(record: object): Uint8Array<ArrayBuffer> {
 }
 
 function checkOf(bytes: Uint8Array): string {
-  return toHex(sha1(bytes)).slice(0, CHECK_DIGITS);
+  return sha1(bytes).toHex().slice(0, CHECK_DIGITS);
 }
 
 /** A line for a wish. */

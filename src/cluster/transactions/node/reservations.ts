@@ -8,7 +8,6 @@
  * hidden until its last move. A reservation waits only for younger ones, which rules out cycles.
  */
 
-import { withResolvers } from "../../../base/newer_builtins.ts";
 import type { Server } from "../../../server/server.ts";
 import type { LockSet, RunRequest } from "../messages.ts";
 import { isUrgent } from "../waiters.ts";
@@ -21,7 +20,7 @@ interface Reservation {
   waiter: string | undefined;
   /** The moves that those have woken. */
   readonly moves: Promise<unknown>[];
-  readonly ended: ReturnType<typeof withResolvers<unknown>>;
+  readonly ended: PromiseWithResolvers<unknown>;
 }
 
 /** The reserved slots of a shard, and the slots that blocked clients may reserve. */
@@ -100,7 +99,7 @@ export class Reservations {
     const known = this.#slots.get(slot);
     if (known !== undefined) return (known.waiter ??= waiter) === waiter;
     const number = ++this.count;
-    const ended = withResolvers<unknown>();
+    const ended = Promise.withResolvers<unknown>();
     this.#slots.set(slot, { number, waiter, moves: [], ended });
     this.#onChange(slot);
     return true;

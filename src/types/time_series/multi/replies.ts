@@ -1,6 +1,5 @@
 /** The replies of queries over several series. RESP2 has an array of series, and RESP3 a map by key. */
 
-import { groupBy } from "../../../base/newer_builtins.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import { sorted, STEP_ITEMS, type Work } from "../../../base/work.ts";
 import { isReplyCut } from "../../../framework/long_reply.ts";
@@ -150,7 +149,7 @@ function* replyGroups(
   results: readonly SeriesResult[],
 ): Work<void> {
   const { label, reducer } = grouping;
-  const groups = groupBy(results, (series) => groupOf(series, grouping)!);
+  const groups = Map.groupBy(results, (series) => groupOf(series, grouping)!);
   const values = yield* sorted([...groups.keys()], byBytes);
   yield* replyEach(call, values, function* (value) {
     const members = groups.get(value)!;

@@ -1,6 +1,5 @@
 /** HTTP servers and WebSockets, whatever platform they are of. */
 
-import { withResolvers } from "../../../../src/base/newer_builtins.ts";
 import { strict as assert } from "node:assert";
 import { connect } from "node:net";
 import type {
@@ -95,7 +94,7 @@ export function webSocketSuite(
     use: (client: WebSocket, stream: Stream) => Promise<void>,
   ): Promise<void> {
     const servers = make();
-    const { promise, resolve } = withResolvers<Stream>();
+    const { promise, resolve } = Promise.withResolvers<Stream>();
     const server: HttpServer = await servers.listen(ANYWHERE, (request) => {
       const { response, stream } = servers.upgrade(request);
       resolve(stream);

@@ -3,7 +3,6 @@
  * Nothing of the stream is dealt with meanwhile, so a copy is never older than it.
  */
 
-import { groupBy } from "../../../../base/newer_builtins.ts";
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
@@ -89,7 +88,7 @@ export class Copier {
       this.#groupsOf(keys).map((group) => this.#copy(source, group, isFinal)),
     );
     await Promise.all(
-      [...groupBy(series.flat(), placeOf).values()]
+      [...Map.groupBy(series.flat(), placeOf).values()]
         .map((group) => this.#copySeries(source, group, isFinal)),
     );
     this.#learn(
