@@ -9,7 +9,7 @@
 
 // How much of the headroom allocations may take.
 export { CAP_CHANGES, CAP_DATA, CAP_NONE } from "./base/memory";
-export { LONG_BUFFER_BYTES } from "./base/temporary";
+export { LONG_BUFFER_BYTES, REPLY_ROOM_BYTES_MIN } from "./base/temporary";
 
 // The second tier.
 export { TIER_FIRST_BYTES } from "./tier/state";

@@ -16,9 +16,6 @@ export const TEXT_DEPTH_MAX = 127;
  */
 export const DOCUMENT_DEPTH_MAX = 1000;
 
-/** The memory that a command's matches and reply text may take however full the server is. */
-export const WORK_BYTES_MIN = 64 * 1024 * 1024;
-
 /** The longest value with `FORMAT BSON`, which is BSON's customary limit. */
 export const BSON_BYTES_MAX = 16 * 1024 * 1024;
 

@@ -28,7 +28,6 @@ export {
   CHARACTERS_A_STEP,
   PATH_LENGTH_MAX,
   TEXT_LENGTH_A_STEP,
-  WORK_BYTES_MIN,
 } from "./limits.ts";
 export { needText } from "./input.ts";
 export { parseStored } from "./parse.ts";

@@ -31,11 +31,7 @@ import {
 export type { Capacity, ChangeLog };
 export type { KeyGroup, KeyInterest } from "./key_interest.ts";
 export type { KeyListener } from "./change_log.ts";
-export {
-  BUFFER_ROOM_BYTES,
-  secondTierBytes,
-  systemBytesMax,
-} from "./capacity.ts";
+export { secondTierBytes, systemBytesMax } from "./capacity.ts";
 export { bytesOver, evict, evictBytes, isEvicting } from "./eviction.ts";
 export {
   accessKind,

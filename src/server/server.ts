@@ -26,6 +26,7 @@ import type {
   Services,
   Sharding,
 } from "../framework/services.ts";
+import { TransientMemory } from "../framework/transient_memory.ts";
 import type { Config } from "../config/mod.ts";
 import { type Core, FORM_AIKV } from "../core/mod.ts";
 import { Effects } from "../effects/mod.ts";
@@ -153,6 +154,7 @@ export class Server implements Services, ServerFigures {
   readonly keyspace: Keyspace;
   readonly localExpiries: LocalExpiries;
   readonly json: JsonDocuments;
+  readonly transient: TransientMemory;
   readonly memoryRelease: MemoryRelease;
   readonly conversion: Conversion = new Conversion(this);
 
@@ -249,6 +251,11 @@ export class Server implements Services, ServerFigures {
       process.heapLimitBytes() * JSON_HEAP_SHARE,
     );
     this.json = new JsonDocuments(core, capacity.jsonBytesMax);
+    this.transient = new TransientMemory(
+      core,
+      this.keyspace,
+      () => this.bufferRoom.wake(),
+    );
     this.memoryRelease = new MemoryRelease(this);
 
     this.#wallClock = new WallClock(clock);

@@ -18,6 +18,7 @@ import type {
 import type { Trace } from "../../monitoring/stats/trace.ts";
 import type { Background } from "../chore.ts";
 import type { Client } from "../client.ts";
+import type { TransientMemory } from "../transient_memory.ts";
 import type { Blocking, TrackingControl, WatchControl } from "./changes.ts";
 import type {
   AccessControl,
@@ -71,6 +72,7 @@ export interface Services<Call> extends Environment<Call> {
   readonly keyspace: Keyspace;
   readonly effects: Effects;
   readonly json: JsonDocuments;
+  readonly transient: TransientMemory;
 
   readonly clients: ClientRegistry;
   /** Counts memory that is retained for clients outside the core, or released. */

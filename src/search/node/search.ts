@@ -8,7 +8,6 @@ import { commandsOf } from "../../base/resp/commands.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import type { TextArguments } from "../../framework/spec.ts";
-import { queryBytesMax } from "../../framework/query_memory.ts";
 import { NOTHING } from "../../framework/translation.ts";
 import type { DecayingHeap } from "../../core/mod.ts";
 import type { CatalogKeeper, SavedCatalog } from "../../persistence/mod.ts";
@@ -74,7 +73,7 @@ export class Search implements CatalogKeeper {
     this.memory = new MemoryPool(
       (bytes) => server.heapRoom.take(bytes),
       server.keyspace.queries,
-      () => queryBytesMax(server),
+      () => server.transient.queryBytesMax,
     );
     const indexes = this.#indexes = new Indexes(server);
     this.#temporary = new TemporaryIndexes(indexes);

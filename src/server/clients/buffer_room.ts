@@ -22,8 +22,6 @@ import type { ClientEviction } from "./client_eviction.ts";
 
 /** The time for which a client that exceeds the room keeps the next one waiting. */
 export const OVERDRAFT_MS = 1000;
-/** The share of the unused `maxmemory` that adds to the room. The rest is left for data. */
-const FREE_SHARE = 1 / 2;
 
 /** A connection, as the room sees it. */
 export interface RoomUser {
@@ -72,24 +70,19 @@ export class BufferRoom {
 
   /** The temporary memory from which clients wait. */
   get bytesMax(): number {
-    const { config, core, engine, keyspace } = this.#services;
-    const { capacity, outsideBytes } = keyspace;
-    const limit = engine.memoryMax ??
-      capacity.checkedLimit(config.values.maxmemory);
-    const freeBytes = limit - core.x.memoryCounted() - outsideBytes;
     return Math.max(
-      capacity.bufferRoomBytes + Math.max(0, freeBytes) * FREE_SHARE,
+      this.#services.transient.sharedBytesMax,
       this.#clientEviction.limitBytes,
     );
   }
 
   get isShort(): boolean {
-    return this.#services.core.x.memoryTemporary() >= this.bytesMax;
+    return this.#services.transient.usedBytes >= this.bytesMax;
   }
 
   #isShortFor({ client }: RoomUser): boolean {
     if (client.origin !== undefined) return this.isShort;
-    let bytes = this.#services.core.x.memoryTemporary();
+    let bytes = this.#services.transient.usedBytes;
     for (const { copiedBytes } of this.#forwarders) bytes += copiedBytes;
     return bytes >= this.bytesMax;
   }
@@ -107,12 +100,12 @@ export class BufferRoom {
 
   /** Whether there is room for the further replies of a client that is not reading. */
   get isAmple(): boolean {
-    return this.#services.core.x.memoryTemporary() < this.bytesMax / 2;
+    return this.#services.transient.usedBytes < this.bytesMax / 2;
   }
 
   get #isTight(): boolean {
-    const { core, keyspace } = this.#services;
-    return core.x.memoryTemporary() >= keyspace.capacity.bufferRoomBytes;
+    const { keyspace, transient } = this.#services;
+    return transient.usedBytes >= keyspace.capacity.bufferRoomBytes;
   }
 
   /** Whether the user may take a long buffer now. If not, it should `wait`. */

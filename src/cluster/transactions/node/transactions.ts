@@ -37,7 +37,6 @@ import type { OpenTrial } from "./open_trial.ts";
 import type { PipelineHold } from "./pipeline_holds.ts";
 import { PREFIXES_QUESTION } from "../key_prefixes.ts";
 import { SCRIPT_RATES_QUESTION } from "../script_rates.ts";
-import { BUFFER_ROOM_BYTES } from "../../../keyspace/mod.ts";
 import { ReplyRoom } from "../../forwarding/reply_room.ts";
 
 const SWEEP_MS = 50;
@@ -79,7 +78,8 @@ export class Transactions {
     this.#batchMode = new BatchMode(server.process.favorThroughput);
     const detached = new DetachedExecutor(server);
     const waiters = new Waiters();
-    const bytesMax = (): number => replyBytesMax(server);
+    // Each reply is copied twice on its way.
+    const bytesMax = (): number => Math.floor(server.transient.bytesMax / 3);
     const replyRoom = this.replyRoom = new ReplyRoom({
       bytesMax,
       isShort: () => server.bufferRoom.isShort,
@@ -321,17 +321,6 @@ export class Transactions {
     this.channels.close();
     for (const session of [...this.#sessions]) session.close();
   }
-}
-
-/**
- * A third of what the long buffers of clients may take (`BufferRoom`), because each reply is copied
- * on its way. Without `maxmemory`, the machine's memory is the limit.
- */
-function replyBytesMax({ config, core, engine, keyspace }: Server): number {
-  const limit = engine.memoryMax ??
-    keyspace.capacity.checkedLimit(config.values.maxmemory);
-  const freeBytes = limit - core.x.memoryCounted() - keyspace.outsideBytes;
-  return Math.floor((BUFFER_ROOM_BYTES + Math.max(0, freeBytes) / 2) / 3);
 }
 
 /** Whether another node has just left its shard's in-sync set, or lost its lease in the store. */

@@ -5,7 +5,6 @@ import {
   JsonPathError,
   JsonSyntaxError,
   JsonTooLarge,
-  WORK_BYTES_MIN,
 } from "../../../json/mod.ts";
 import { fromText } from "../../../base/byte_string.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -52,7 +51,7 @@ export function replying(handler: Handler): Handler {
     if (call.isReplay) {
       json.work.semantics = semanticsOf(call);
       json.work.ambiguity = ambiguityOf(call, 1);
-    } else restrictWork(call);
+    } else json.work.restrict(call.services.transient.bytesMax);
     const output = x.outputSelected();
     const mark = output !== 0 ? x.outputLength(output) : 0;
     try {
@@ -68,13 +67,6 @@ export function replying(handler: Handler): Handler {
       json.end();
     }
   };
-}
-
-/** Matches and the text of a reply may take what is left below `maxmemory`. */
-function restrictWork({ services: { config, json }, x }: Call): void {
-  const { maxmemory } = config.values;
-  if (maxmemory === 0) return;
-  json.work.restrict(Math.max(WORK_BYTES_MIN, maxmemory - x.memoryUsed()));
 }
 
 function messageOf(error: unknown): string {

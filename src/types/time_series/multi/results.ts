@@ -9,7 +9,6 @@ import { strict as assert } from "node:assert";
 import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { ClientError } from "../../../base/client_error.ts";
 import { sorted, type Work } from "../../../base/work.ts";
-import { queryBytesMax } from "../../../framework/query_memory.ts";
 import type { Services } from "../../../framework/services.ts";
 import type { Samples } from "../samples.ts";
 import type { Label } from "../label.ts";
@@ -45,7 +44,7 @@ export function checkCollected(
   bytes: number,
   sharedBytes = bytes,
 ): void {
-  const spareBytes = queryBytesMax(services);
+  const spareBytes = services.transient.queryBytesMax;
   if (bytes <= COLLECTED_BYTES_MAX && sharedBytes <= spareBytes) return;
   const problem = bytes > COLLECTED_BYTES_MAX
     ? `the query reads more than ${COLLECTED_BYTES_MAX >> 20} MB`
