@@ -1,7 +1,7 @@
 /** The description of a page's generated blocks, and which results they show. */
 
 import type { OptionName } from "../runner/options.ts";
-import type { Row } from "../runner/results.ts";
+import { ratioOf, type Row } from "../runner/results.ts";
 
 /** The text between a `bench:begin` and a `bench:end` comment. */
 export interface Block {
@@ -30,9 +30,16 @@ export interface Block {
 export interface Page {
   readonly name: string;
   readonly blocks: Readonly<Record<string, Block>>;
+  /** Whether a block also shows the other rows of its suite in which a peer is faster. */
+  readonly showsLosses?: boolean;
 }
 
-/** The rows that a block shows. */
+/** Whether a peer is faster, or takes less CPU time. */
+export function isLoss(row: Row): boolean {
+  return (ratioOf(row)?.value ?? 1) < 1;
+}
+
+/** The rows that a block asks for. */
 export function rowsOf(
   { suite, workloads, labels }: Block,
   rows: readonly Row[],

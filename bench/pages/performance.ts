@@ -1,13 +1,13 @@
 /**
  * The generated blocks of `docs/reference/performance.md`. Every release measures their rows
- * again. Each block includes the worst row of its suite, and a row stays when it loses.
+ * again. Each block also shows every row of its suite that loses.
  */
 
-import { medianOf, type Row } from "../runner/results.ts";
+import { medianOf, ratioOf, type Row } from "../runner/results.ts";
 import { groupTableOf, tablesOf } from "../runner/tables.ts";
 import { applicationsChartOf, recallChartOf } from "./charts.ts";
 import { rateChartOf } from "./paced_summary.ts";
-import type { Block, Page } from "./page.ts";
+import { type Block, isLoss, type Page } from "./page.ts";
 
 const APPLICATIONS = [
   ...["sessions", "cache", "rate-limiter", "leaderboard", "job-queue"],
@@ -28,6 +28,14 @@ function steepestOf(rows: readonly Row[], machine?: string): string {
   return tablesOf([...new Set(steepest)], machine, figures);
 }
 
+/** A line for each group of commands, and for each form that loses, the worst first. */
+function groupsAndLossesOf(rows: readonly Row[], machine?: string): string {
+  const losses = rows.filter(isLoss)
+    .sort((a, b) => ratioOf(a)!.value - ratioOf(b)!.value)
+    .map((row) => ({ ...row, label: `\`${row.label}\``, pipeline: undefined }));
+  return `${groupTableOf(rows, machine)}\n\n${tablesOf(losses, machine, [])}`;
+}
+
 /** Each has the name of its suite. */
 const BLOCKS: readonly Block[] = [
   {
@@ -42,17 +50,14 @@ const BLOCKS: readonly Block[] = [
     },
   },
   { suite: "settings", workloads: ["all"], figures: ["perSecond"] },
-  {
-    suite: "commands",
-    text: (rows, machine) => groupTableOf(rows, machine, 5),
-  },
+  { suite: "commands", text: groupsAndLossesOf },
   {
     suite: "rates",
     workloads: [
       ...[200, 1000, 10_000, 30_000].map((rate) => `get-set-${rate}`),
       ...["common-1000", "tls", "info", "start"],
     ],
-    figures: [],
+    figures: ["corePercent"],
     chart: {
       file: "rates",
       text: "CPU time and p99 against the rate",
@@ -174,4 +179,5 @@ const BLOCKS: readonly Block[] = [
 export const PERFORMANCE_PAGE: Page = {
   name: "performance",
   blocks: Object.fromEntries(BLOCKS.map((block) => [block.suite, block])),
+  showsLosses: true,
 };

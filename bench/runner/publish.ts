@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { headlineOf } from "../pages/headline.ts";
-import { missingWorkloads, type Page, rowsOf } from "../pages/page.ts";
+import { isLoss, missingWorkloads, type Page, rowsOf } from "../pages/page.ts";
 import { PERFORMANCE_PAGE } from "../pages/performance.ts";
 import { shortfalls } from "./plan.ts";
 import { merge, readRows, type Row, saveRows } from "./results.ts";
@@ -64,7 +64,11 @@ function render(
   ).at(0)?.machine;
   for (const [name, block] of Object.entries(page.blocks)) {
     const { chart, figures, text = tablesOf } = block;
-    const shown = rowsOf(block, rows);
+    const chosen = new Set(rowsOf(block, rows));
+    const shown = rows.filter((row) =>
+      chosen.has(row) ||
+      (page.showsLosses && row.suite === block.suite && isLoss(row))
+    );
     const parts = shown.length === 0 ? [] : [text(shown, machine, figures)];
     const svg = shown.length > 0 &&
       chart?.draw(rowsOf({ ...block, labels: undefined }, rows));

@@ -157,18 +157,17 @@ export function ratiosOf(rows: readonly Measured[]): number[] {
   return rows.flatMap((row) => ratioOf(row)?.value ?? []);
 }
 
-/** The geometric mean of each group's ratios, the highest first. Only the last `groupsMax` are shown. */
+/** The geometric mean of each group's ratios, the highest first. */
 export function groupTableOf(
   rows: readonly Row[],
   knownMachine?: string,
-  groupsMax: number = Infinity,
 ): string {
   const compared = rows.filter((row) => ratioOf(row) !== undefined);
   if (compared.length === 0) return "No peer has these commands.";
   const meanOf = (some: readonly Row[]): number =>
     geometricMean(ratiosOf(some));
   const groups = [...Map.groupBy(compared, ({ group }) => group ?? "")]
-    .sort(([, a], [, b]) => meanOf(b) - meanOf(a)).slice(-groupsMax);
+    .sort(([, a], [, b]) => meanOf(b) - meanOf(a));
   const lines = [["all", compared] as const, ...groups].map(([name, some]) => [
     name,
     meanOf(some).toFixed(2),

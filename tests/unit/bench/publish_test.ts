@@ -1,10 +1,15 @@
 import assert from "node:assert/strict";
-import { rowsOf, staleBlocks } from "../../../bench/pages/page.ts";
+import { isLoss, staleBlocks } from "../../../bench/pages/page.ts";
 import { PERFORMANCE_PAGE } from "../../../bench/pages/performance.ts";
 import { plansOf } from "../../../bench/runner/plan.ts";
-import { ratiosOf, tablesOf } from "../../../bench/runner/tables.ts";
+import { tablesOf } from "../../../bench/runner/tables.ts";
 import { publish, publishedRows } from "../../../bench/runner/publish.ts";
-import { merge, ratioOf, type Row } from "../../../bench/runner/results.ts";
+import {
+  merge,
+  multipleOf,
+  ratioOf,
+  type Row,
+} from "../../../bench/runner/results.ts";
 import { verdictsOf, verdictTable } from "../../../bench/runner/targets.ts";
 import {
   outrunIn,
@@ -205,13 +210,20 @@ Deno.test("a workload is stale if it lacks one of its pipeline depths", () => {
   assert.deepEqual([stale(16).length, stale(16, 1).length], [1, 0]);
 });
 
-Deno.test("every block of the performance page shows the worst row of its suite", async () => {
-  const rows = await publishedRows(ROOT);
-  for (const block of Object.values(PERFORMANCE_PAGE.blocks)) {
-    const [shown, all] = [block, { suite: block.suite }].map((each) =>
-      Math.min(...ratiosOf(rowsOf(each, rows))).toFixed(2)
+Deno.test("the performance page shows every published row that loses", async () => {
+  const page = await Deno.readTextFile(`${ROOT}/${PAGE}`);
+  const losses = (await publishedRows(ROOT)).filter(isLoss);
+  assert.notEqual(losses.length, 0);
+  for (const row of losses) {
+    const [, block = ""] = page.split(`bench:begin ${row.suite} `);
+    const { value } = (row.fixedRate === undefined ? ratioOf : multipleOf)(row);
+    const lines = block.split("bench:end")[0].split("\n");
+    assert(
+      lines.some((line) =>
+        line.includes(row.label) && line.includes(value.toFixed(2))
+      ),
+      `${row.suite}: ${row.label}`,
     );
-    assert.equal(shown, all, block.suite);
   }
 });
 
