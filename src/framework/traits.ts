@@ -186,8 +186,6 @@ export interface Traits {
   readonly runsAnywhere: boolean;
   /** It concerns all shards, but a cross-shard transaction runs it on the client's node. */
   readonly isLocalInTransaction: boolean;
-  /** The client's node answers alone once the cluster has cross-shard transactions. */
-  readonly isLocalIfSpanning: boolean;
 }
 
 export const DEFAULT_TRAITS: Traits = {
@@ -232,5 +230,4 @@ export const DEFAULT_TRAITS: Traits = {
   shardChannels: undefined,
   runsAnywhere: false,
   isLocalInTransaction: false,
-  isLocalIfSpanning: false,
 };

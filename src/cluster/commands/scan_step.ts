@@ -5,9 +5,9 @@ import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { readScanOptions, SCAN_TYPE } from "../../framework/scan_options.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
-import { marksOf } from "../forwarding/scan_cursor.ts";
 import {
   isAtTarget,
+  MARK_COUNT,
   readSlotCursor,
   type SlotCursor,
   slotCursorText,
@@ -39,7 +39,6 @@ export const clusterScanstep: CommandSpec = {
   handler: inCluster(scanstepHandler),
 };
 
-const MARKS = 2 ** 16;
 /** With the beginning of a slot as its place, any even mark begins that slot. */
 const RESTART = 2;
 
@@ -65,24 +64,12 @@ function stampOf({ view }: ClusterNode): string {
   return `${view.isMaster ? view.myShard.slotCount : 0} ${sum}`;
 }
 
-/** The marks of the cursors that nodes without this command give out. */
-function olderMarks(
-  { view: { shards } }: ClusterNode,
-): ReadonlyMap<number, string> {
-  return marksOf(
-    shards.filter(({ slotCount }) => slotCount > 0).map(({ id }) => id),
-  );
-}
-
 /** The mark of this process's places in a slot, as the slot is now. */
 function markOf(node: ClusterNode, slot: number, isTarget: boolean): number {
   const run = parseInt(node.server.lifecycle.runId.slice(0, 4), 16);
-  const taken = olderMarks(node);
   const half = (run + generationsOf(node.view.document)[slot]) %
-    (MARKS / 2 - 1);
-  let mark = 2 * (half + 1) + Number(isTarget);
-  while (taken.has(mark)) mark = mark + 2 < MARKS ? mark + 2 : 2 + mark % 2;
-  return mark;
+    (MARK_COUNT / 2 - 1);
+  return 2 * (half + 1) + Number(isTarget);
 }
 
 /** Adds keys to `names`, and returns the next cursor. It may be the same, if another node is to go on. */
@@ -97,14 +84,13 @@ function step(
   const { view, view: { myShard } } = node;
   if (!view.isMaster) return unended(given);
   let cursor = given;
-  if (cursor.mark > TARGET_START) {
-    if (olderMarks(node).has(cursor.mark)) cursor = startOf(0);
-    else if (cursor.mark !== markOf(node, cursor.slot, isAtTarget(cursor))) {
-      // Its owner may still have the place; nobody else can tell.
-      const isOwn = view.ownerOf(cursor.slot) === myShard;
-      if (!isOwn && !isAtTarget(cursor)) return cursor;
-      cursor = startOf(cursor.slot);
-    }
+  const isForeign = cursor.mark > TARGET_START &&
+    cursor.mark !== markOf(node, cursor.slot, isAtTarget(cursor));
+  if (isForeign) {
+    // Its owner may still have the place; nobody else can tell.
+    const isOwn = view.ownerOf(cursor.slot) === myShard;
+    if (!isOwn && !isAtTarget(cursor)) return cursor;
+    cursor = startOf(cursor.slot);
   }
   let stepsLeft = spareSteps(count, filter);
   for (let left = count; cursor.slot < SLOT_COUNT;) {

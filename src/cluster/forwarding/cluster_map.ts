@@ -3,7 +3,6 @@
  * the commands of which shard. It does not change; another takes its place.
  */
 
-import type { Places, ShardPlace } from "./divided.ts";
 import type { NodeMap } from "./pipeline.ts";
 import { type Division, NOBODY } from "./plan.ts";
 
@@ -14,6 +13,15 @@ export interface MappedShard {
   readonly leader: string | undefined;
   /** All of its nodes. */
   readonly nodes: readonly string[];
+}
+
+/** A shard that has slots, and so may have data. */
+export interface ShardPlace {
+  readonly id: string;
+  /** One of its slots. */
+  readonly slot: number;
+  /** 0 if this node leads it, 2 if its leader has gone, and otherwise 1. */
+  readonly distance: number;
 }
 
 /** Everything that a map follows from. */
@@ -29,25 +37,15 @@ export interface MapSources {
   readonly inSync?: ReadonlySet<string>;
   /** For each slot that moves key by key, the place of its target in `shards`. */
   readonly targets?: ReadonlyMap<number, number>;
-  /** The version of the format `transactions` that every node reads. */
-  readonly transactions?: number;
 }
 
-/** See the top of the file. */
-export class ClusterMap implements Division, NodeMap, Places {
+/** Maps slots to shards, and shards to their leaders. */
+export class ClusterMap implements Division, NodeMap {
   readonly own: number;
   readonly shardCount: number;
   /** Slots that some shard has. */
   readonly slotCount: number;
-  /** This node leads the only shard that has slots. */
   readonly isAlone: boolean;
-  readonly hasTransactions: boolean;
-  readonly spansShards: boolean;
-  /** Every node reads version 2 of the format `transactions`. */
-  readonly isCurrent: boolean;
-  /** Every node reads version 3, which has these two. */
-  readonly joinsShares: boolean;
-  readonly votesEarly: boolean;
   readonly hasOpenSlots: boolean;
   readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
@@ -77,12 +75,7 @@ export class ClusterMap implements Division, NodeMap, Places {
       if (owners[slot] !== NOBODY) slotCount++;
     }
     this.slotCount = slotCount;
-    const { transactions = 0 } = sources;
-    this.isAlone = this.shardCount === 1 && this.#places[0].distance === 0;
-    this.hasTransactions = transactions >= 1 && this.shardCount > 0;
-    this.spansShards = this.hasTransactions && !this.isAlone;
-    this.isCurrent = transactions >= 2;
-    this.joinsShares = this.votesEarly = transactions >= 3;
+    this.isAlone = this.#places.every(({ distance }) => distance === 0);
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 
@@ -129,6 +122,7 @@ export class ClusterMap implements Division, NodeMap, Places {
     return this.#places;
   }
 
+  /** The way to a slot's owner, or to where the slot is moving; undefined without an owner. */
   scannerOf(slot: number, isTarget: boolean): number | string | undefined {
     if (this.ownerOf(slot) === NOBODY) return undefined;
     const target = isTarget ? this.targetOf(slot) : NOBODY;
@@ -137,6 +131,7 @@ export class ClusterMap implements Division, NodeMap, Places {
     return this.#places.find((place) => place.id === id)?.slot ?? leader;
   }
 
+  /** Nodes that lead no shard with slots. */
   replicas(): readonly string[] {
     const leaders = this.#places.map(({ slot }) => this.leaderOf(slot));
     return [...this.#nodes].filter((node) => !leaders.includes(node));

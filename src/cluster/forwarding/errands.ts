@@ -21,8 +21,6 @@ export class ErrandLost extends Error {
   override readonly name = "ErrandLost";
 }
 
-/** The reply to a part of a command whose keys are not in the same place. */
-export const APART = "TRYAGAIN Keys have moved apart";
 const TOO_LONG = "ERR The replies of the shards are too large to merge";
 
 /** See the top of the file. */
@@ -42,12 +40,10 @@ export class Errands {
   /**
    * Runs a command at a node, or where a slot is. Resolves to its reply, which is an
    * error if nobody has run it. Rejects with {@linkcode ErrandLost}.
-   * @param isDivisible the caller knows what to do if its keys are in several places
    */
   run(
     target: Order["target"],
     command: readonly Part[],
-    isDivisible = false,
   ): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
       const pieces: Uint8Array[] = [];
@@ -70,8 +66,6 @@ export class Errands {
         target,
         replyCount: 1,
         isRepeatable: this.#isRepeatable,
-        ...isDivisible &&
-          { whenApart: () => Promise.resolve(errorReply(APART)) },
         taker: {
           take: (bytes, isComplete) => {
             this.#gatheredBytes += bytes.length;

@@ -69,26 +69,3 @@ export function join(
     }
   }
 }
-
-/**
- * An array whose elements come from several: `places[i][j]` is the place of element
- * `j` of reply `i`. The first error counts for all.
- */
-export function interleave(
-  replies: readonly Uint8Array[],
-  places: readonly (readonly number[])[],
-): Uint8Array {
-  const error = replies.find(isError);
-  if (error !== undefined) return error;
-  const pieces: Uint8Array[] = [];
-  replies.forEach((reply, index) => {
-    const found = elements(reply);
-    if (found.length !== places[index].length) {
-      throw new ReplyError(
-        `unexpected number of elements in a reply: ${found.length}`,
-      );
-    }
-    found.forEach((element, at) => pieces[places[index][at]] = element);
-  });
-  return arrayOf(pieces);
-}

@@ -11,13 +11,15 @@
  */
 
 import { SLOT_COUNT } from "../../core/mod.ts";
-import { cursorOf, placeOf } from "./scan_cursor.ts";
 
+/** How many marks there are. */
+export const MARK_COUNT: number = 2 ** 16;
 /** The mark at the beginning of the target's pass. */
 export const TARGET_START = 1;
 /** Places from here on are in the LSM store, and have the slot above their lowest 32 bits. */
 const STORE_PLACE = 2 ** 46;
 const SLOT_PLACES = 2 ** 32;
+const PLACE_COUNT = 2 ** 47;
 
 /** A position in the scan. */
 export interface SlotCursor {
@@ -36,13 +38,13 @@ export function isAtTarget({ mark }: SlotCursor): boolean {
 
 /** Undefined if the text cannot have come from a scan. */
 export function readSlotCursor(text: string): SlotCursor | undefined {
-  const found = placeOf(text);
-  if (found === undefined) return undefined;
-  const place = Number(found.cursor);
+  if (!/^\d{1,20}$/.test(text)) return undefined;
+  const place = Number(BigInt(text) / BigInt(MARK_COUNT));
+  if (place >= PLACE_COUNT) return undefined;
   const slot = place < STORE_PLACE
     ? place % SLOT_COUNT
     : Math.floor((place - STORE_PLACE) / SLOT_PLACES);
-  return { slot, place, mark: found.mark };
+  return { slot, place, mark: Number(BigInt(text) % BigInt(MARK_COUNT)) };
 }
 
 /** The scan is over when it has passed the last slot. */
@@ -50,5 +52,5 @@ export function slotCursorText({ slot, place, mark }: SlotCursor): string {
   if (slot === SLOT_COUNT) return "0";
   // The beginning of the store does not name the slot.
   const whole = place === STORE_PLACE ? place + slot * SLOT_PLACES : place;
-  return cursorOf({ cursor: BigInt(whole), mark });
+  return String(BigInt(whole) * BigInt(MARK_COUNT) + BigInt(mark));
 }

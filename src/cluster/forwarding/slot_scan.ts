@@ -4,6 +4,7 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { bulkOf, isError } from "../../base/resp/replies.ts";
 import { sleep } from "../../base/sleep.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
+import type { ClusterMap } from "./cluster_map.ts";
 import type { Errands } from "./errands.ts";
 import { arrayOf, elements, errorReply, join } from "./joined_replies.ts";
 import {
@@ -14,27 +15,26 @@ import {
 } from "./slot_cursor.ts";
 import { PATIENCE_MS, UNSETTLED } from "./unavailable.ts";
 
-/** The owners of slots, as they are known at the moment. */
-export interface SlotPlaces {
-  /** Every node has `CLUSTER SCANSTEP`. */
-  readonly isCurrent: boolean;
-  readonly hasOpenSlots: boolean;
-  /** Slots that some shard has. */
-  readonly slotCount: number;
-  shards(): readonly { readonly slot: number }[];
-  /** The target of an errand to a slot's owner, or to where it is moving; undefined without an owner. */
-  scannerOf(slot: number, isTarget: boolean): number | string | undefined;
-}
-
 const STEP = ["cluster", "scanstep"].map(toBytes);
 const END = arrayOf([toBytes("$1\r\n0\r\n"), arrayOf([])]);
 const KEYS_AT_ONCE = "10000";
 const RETRY_MS = 10;
 
+/** Resolves to the reply of each shard. */
+export function runInAll(
+  map: ClusterMap,
+  errands: Pick<Errands, "run">,
+  command: readonly Uint8Array[],
+): Promise<Uint8Array[]> {
+  return Promise.all(
+    map.shards().map(({ slot }) => errands.run(slot, command)),
+  );
+}
+
 /** One step of a scan, at the node that has the cursor's slot. */
 export function scanSlots(
   [, text, ...options]: readonly Uint8Array[],
-  places: SlotPlaces,
+  map: ClusterMap,
   errands: Pick<Errands, "run">,
 ): Promise<Uint8Array> {
   let cursor = readSlotCursor(fromBytes(text));
@@ -42,7 +42,7 @@ export function scanSlots(
     return Promise.resolve(errorReply("ERR invalid cursor"));
   }
   for (; cursor.slot < SLOT_COUNT; cursor = startOf(cursor.slot + 1)) {
-    const target = places.scannerOf(cursor.slot, isAtTarget(cursor));
+    const target = map.scannerOf(cursor.slot, isAtTarget(cursor));
     if (target === undefined) continue;
     const words = [...STEP, toBytes(slotCursorText(cursor)), ...options];
     return errands.run(target, words);
@@ -53,29 +53,27 @@ export function scanSlots(
 /** Asks all shards at once, and scans instead if a slot may have moved between their answers. */
 export async function listKeys(
   command: readonly Uint8Array[],
-  places: SlotPlaces,
+  map: ClusterMap,
   errands: Pick<Errands, "run">,
 ): Promise<Uint8Array> {
-  const askAll = (words: readonly Uint8Array[]): Promise<Uint8Array[]> =>
-    Promise.all(places.shards().map(({ slot }) => errands.run(slot, words)));
-  const before = await askAll(STEP);
+  const before = await runInAll(map, errands, STEP);
   const error = before.find(isError);
   if (error !== undefined) return error;
   const stamps = before.map((one) => fromBytes(bulkOf(one)!).split(" "));
   const isAgreed = stamps.every(([, sum]) => sum === stamps[0][1]) &&
     stamps.reduce((all, [count]) => all + Number(count), 0) ===
-      places.slotCount;
-  if (isAgreed && !places.hasOpenSlots) {
-    const replies = await askAll(command);
-    const after = await askAll(STEP);
+      map.slotCount;
+  if (isAgreed && !map.hasOpenSlots) {
+    const replies = await runInAll(map, errands, command);
+    const after = await runInAll(map, errands, STEP);
     if (String(after) === String(before)) return join(replies, "elements");
   }
-  return await scanKeys(command[1], places, errands);
+  return await scanKeys(command[1], map, errands);
 }
 
 async function scanKeys(
   pattern: Uint8Array,
-  places: SlotPlaces,
+  map: ClusterMap,
   errands: Pick<Errands, "run">,
 ): Promise<Uint8Array> {
   const options = [
@@ -88,7 +86,7 @@ async function scanKeys(
   let stalledMs = 0;
   do {
     const words = [STEP[1], toBytes(cursor), ...options];
-    const reply = await scanSlots(words, places, errands);
+    const reply = await scanSlots(words, map, errands);
     if (isError(reply)) return reply;
     const [next, found] = elements(reply);
     for (const key of elements(found)) keys.set(fromBytes(key), key);

@@ -2,7 +2,6 @@
 
 import { ClusterMap, type MappedShard } from "../forwarding/cluster_map.ts";
 import { NOBODY } from "../forwarding/plan.ts";
-import { parseFormats } from "../topology/formats.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../topology/view.ts";
 
@@ -28,7 +27,6 @@ export function forwardingMap(view: ClusterView): ClusterMap {
     );
   return new ClusterMap({
     targets: new Map(targets),
-    transactions: parseFormats(view.formats).transactions,
     self: view.me,
     shards,
     owners,

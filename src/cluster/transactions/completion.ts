@@ -20,27 +20,22 @@ export class Completion {
     this.#unconfirmed = participantCount;
   }
 
-  /** @param tellsApplied the participant can answer before its disk has the commit */
-  ask(channel: Channel, anchor: number, tellsApplied: boolean): void {
+  ask(channel: Channel, anchor: number): void {
     const id = this.#id;
     channel.ask({ kind: "commit", id, anchors: [anchor] }, (reply) => {
       const isCommitted = reply?.status === "committed";
       if (!isCommitted) return this.onApplied?.(undefined);
       if (--this.#unconfirmed === 0) this.#decider.tell("forget", id);
-      if (!tellsApplied) this.#noteApplied();
     });
-    if (tellsApplied) this.askApplied(channel);
-    else this.#unapplied++;
+    this.askApplied(channel);
   }
 
   /** Has `onApplied` wait for a participant, and for the blocked moves that it has woken. */
   askApplied(channel: Channel): void {
     this.#unapplied++;
     const request = { kind: "applied", id: this.#id, anchors: [] } as const;
-    channel.ask(request, () => this.#noteApplied());
-  }
-
-  #noteApplied(): void {
-    if (--this.#unapplied === 0) this.onApplied?.(undefined);
+    channel.ask(request, () => {
+      if (--this.#unapplied === 0) this.onApplied?.(undefined);
+    });
   }
 }

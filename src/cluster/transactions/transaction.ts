@@ -253,7 +253,7 @@ export class Transaction {
     const inOrder = this.#marks === undefined ? this.#mayWait(working) : [];
     let together = working.slice(0, working.length - inOrder.length);
     // With many shards in order, their syncs would follow each other.
-    const votes = isLast && this.#round === 1 && this.map.votesEarly &&
+    const votes = isLast && this.#round === 1 &&
       inOrder.length <= VOTING_SHARDS_MAX && "if written";
     const decider = votes && this.#deciderAmong(together);
     if (decider) {
@@ -484,10 +484,13 @@ export class Transaction {
    * not confirm, the decider tells it again (T7d).
    */
   #complete(decider: Branch, prepared: readonly Branch[]): Promise<unknown> {
-    const { id, map } = this.#parts;
-    const completion = new Completion(id, decider.channel!, prepared.length);
+    const completion = new Completion(
+      this.id,
+      decider.channel!,
+      prepared.length,
+    );
     for (const { channel, anchor } of prepared) {
-      completion.ask(channel!, anchor, map.isCurrent);
+      completion.ask(channel!, anchor);
     }
     if (decider.hasWoken) completion.askApplied(decider.channel!);
     return new Promise((resolve) =>

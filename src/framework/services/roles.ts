@@ -139,8 +139,8 @@ export interface Sharding<Call> {
     seesOneServer(client: Client): boolean;
   };
   readonly forwarding: {
-    /** Whether transactions may span shards. */
-    readonly spansShards: boolean;
+    /** Whether no other node has slots. */
+    readonly isAlone: boolean;
     /** The script of the command in the current frame has been rolled back for this reason. */
     takeEscaped(client: Client, entry: CommandEntry, reason: string): void;
     /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */

@@ -43,11 +43,7 @@ const exists: CommandSpec = {
   tips: ["request_policy:all_shards", "response_policy:agg_logical_and"],
   arguments: [string("sha1", MULTIPLE)],
   // EVALSHA works in every shard if the client's node has the script.
-  traits: {
-    scope: "cluster",
-    forwarding: everywhere("least of each"),
-    isLocalIfSpanning: true,
-  },
+  traits: { scope: "cluster", forwarding: { kind: "here" } },
   handler: existsHandler,
 };
 

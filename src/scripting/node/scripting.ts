@@ -412,7 +412,7 @@ export class Scripting implements ScriptRunner {
         cluster?.routing.crossesSlots(client) === true,
       slot: cluster?.routing.slot ?? -1,
       mayEscape: canBlock && !isReplay &&
-        cluster?.forwarding.spansShards === true,
+        cluster?.forwarding.isAlone === false,
       audience: "both",
       protocol: 2,
     };

@@ -7,7 +7,7 @@ import type { CodeControl } from "../../../framework/services/roles.ts";
 import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
-import type { CodeCatalog } from "../../forwarding/divided.ts";
+import type { CodeCatalog } from "../../forwarding/fan_out.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { fits, idOf, type Item, OVERSIZED } from "../entries.ts";
 import type { Catalog } from "./catalog.ts";

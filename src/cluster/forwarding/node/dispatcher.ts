@@ -66,8 +66,8 @@ export class Dispatcher {
       this.#isDue = true;
       return;
     }
-    const { hasOpenSlots, isCurrent } = this.#coordinator.map;
-    if (runCount <= SEQUENTIAL_RUNS_MAX || hasOpenSlots || !isCurrent) {
+    const { hasOpenSlots } = this.#coordinator.map;
+    if (runCount <= SEQUENTIAL_RUNS_MAX || hasOpenSlots) {
       scatter.startInSequence();
       return;
     }
@@ -137,7 +137,7 @@ export class Dispatcher {
   get #mayJoin(): boolean {
     const { clientEviction, config } = this.#server;
     const { normal } = config.values.clientOutputBufferLimit;
-    return this.#coordinator.map.joinsShares && !clientEviction.isOn &&
+    return !clientEviction.isOn &&
       normal.hardBytes === 0 && normal.softBytes === 0;
   }
 }

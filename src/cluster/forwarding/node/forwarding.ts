@@ -1,27 +1,22 @@
 /**
  * `cluster-forward`: any node answers. A command whose keys are in another shard is
- * run there, and its reply passed on; one for several shards is divided. Decision
+ * run there, and its reply passed on; one for several shards is a transaction. Decision
  * 0040 says how, and what remains with the node of the client.
  */
 
-import { assert } from "../../../base/assert.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
+import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import type { ClusterMap } from "../cluster_map.ts";
-import {
-  type CodeCatalog,
-  type DividedCommand,
-  runDivided,
-} from "../divided.ts";
+import { type CodeCatalog, fanOut } from "../fan_out.ts";
 import { ErrandLost, type ErrandParts, Errands } from "../errands.ts";
 import type { Order } from "../pipeline.ts";
 import {
+  type FanOutPlan,
   type Plan,
   plan,
-  planApart,
-  planAtomically,
   SPANNING,
   TransactionPlan,
 } from "../plan.ts";
@@ -45,7 +40,6 @@ import {
   frameByteCount,
   frameBytes,
   FrameRequest,
-  SavedRequest,
 } from "./frame_request.ts";
 import { Personas, PersonaWriter } from "./personas.ts";
 import { hasOneKey, isRepeatable, readAhead } from "./read_ahead.ts";
@@ -136,9 +130,9 @@ export class Forwarding implements Hold {
     return this.#map!;
   }
 
-  /** Whether other nodes have slots, and a transaction may use them all. */
-  get spansShards(): boolean {
-    return this.#map?.spansShards === true;
+  /** Whether no other node has slots. */
+  get isAlone(): boolean {
+    return this.#map?.isAlone ?? true;
   }
 
   /** Whether a forwarded command is unanswered. One that waits for keys may never be answered, and does not count. */
@@ -213,25 +207,20 @@ export class Forwarding implements Hold {
     }
     // Even in a single shard, only a transaction may follow patterns to other slots.
     if (
-      map.spansShards && this.#needsTransaction(client, entry) ||
-      map.hasTransactions &&
-        followsPatterns(this.#server.core, entry)
+      !map.isAlone && this.#needsTransaction(client, entry) ||
+      followsPatterns(this.#server.core, entry)
     ) {
       this.#plan = SPANNING;
       return this.#elsewhere;
     }
     if (refusal === undefined && this.#routing.hasPassedKeys) return undefined;
-    this.#plan = planAtomically(
-      new FrameRequest(this.#server.core, entry),
-      map,
-    );
+    this.#plan = plan(new FrameRequest(this.#server.core, entry), map);
     switch (this.#plan.kind) {
       case "here":
         observeOpening(client, entry.fullName, this.#server.lane.calls);
         return refusal;
       case "refused":
         return this.#plan.text;
-      case "parts":
       case "whole":
       case "spanning":
         return this.#elsewhere;
@@ -239,7 +228,7 @@ export class Forwarding implements Hold {
     // The masters know nothing of a script that keeps a replica busy.
     const isForOwnScript = map.own < 0 && this.#server.state.isScriptBusy &&
       (entry.flagBits & FLAG_BITS.allow_busy) !== 0;
-    return isForOwnScript || isClusterTool(client) || this.#isAlone(client, map)
+    return isForOwnScript || isClusterTool(client) || this.#answersAlone(client)
       ? undefined
       : this.#elsewhere;
   }
@@ -257,17 +246,20 @@ export class Forwarding implements Hold {
   }
 
   /**
-   * On a direct port clients find the shards themselves. Only a command that no single
-   * node could serve, such as MGET over several shards, is split for them.
+   * On a direct port clients find the shards themselves. Only a command that their libraries
+   * would split, such as MGET over several shards, is a transaction for them.
    */
   #directVerdict(
     client: Client,
     entry: CommandEntry,
     refusal: string | undefined,
   ): Verdict {
-    if (refusal === undefined || client.inMulti) return refusal;
+    const isSplittable = entry.traits.forwarding?.kind === "groups";
+    if (refusal === undefined || client.inMulti || !isSplittable) {
+      return refusal;
+    }
     this.#plan = plan(new FrameRequest(this.#server.core, entry), this.#map!);
-    return this.#plan.kind === "parts" ? this.#elsewhere : refusal;
+    return this.#plan.kind === "spanning" ? this.#elsewhere : refusal;
   }
 
   /** The commonest cases, decided quickly: keys of one slot of another shard, and an MGET or its like over several. */
@@ -278,11 +270,11 @@ export class Forwarding implements Hold {
     if (!isPlain) return false;
     const slot = this.#routing.farSlot(client, entry);
     if (slot >= 0) {
-      this.#plan = { kind: "whole", slot, key: entry.firstKey, others: NONE };
+      this.#plan = { kind: "whole", slot, others: NONE };
       return true;
     }
     const map = this.#map!;
-    if (policy?.kind !== "groups" || !map.spansShards) return false;
+    if (policy?.kind !== "groups" || map.isAlone) return false;
     const slots = this.#routing.settledSlots(client, entry);
     const isApart = slots?.some((one) =>
       map.ownerOf(one) !== map.ownerOf(slots[0])
@@ -292,12 +284,12 @@ export class Forwarding implements Hold {
   }
 
   /** Whether this node has all there is. Code and cursors must outlast that, but a paused scan waits here. */
-  #isAlone(client: Client, { isAlone, isCurrent }: ClusterMap): boolean {
+  #answersAlone(client: Client): boolean {
     const found = this.#plan;
     const lasts = found.kind === "scan"
-      ? isCurrent && !this.#server.pause.holdsUp(client, READONLY)
+      ? !this.#server.pause.holdsUp(client, READONLY)
       : found.kind === "everywhere" && found.changesCode && this.#catalog.isOn;
-    return isAlone && !lasts;
+    return this.isAlone && !lasts;
   }
 
   #stateOf(client: Client): ClientCommands {
@@ -342,11 +334,7 @@ export class Forwarding implements Hold {
     if (this.#plan.kind === "refused") return this.#plan.text;
     const transaction = this.#stateOf(client).transaction ??=
       new TransactionPlan();
-    if (this.#plan.kind === "whole") {
-      const { slot, key } = this.#plan;
-      const problem = transaction.bind(slot, request.text(key), map);
-      if (problem !== undefined) return problem;
-    } else transaction.isSpanning = true;
+    transaction.addKeys(this.#plan, map);
     for (const slot of request.keys().map((key) => request.slot(key))) {
       if (!transaction.watched.has(slot)) {
         transaction.watched.set(slot, map.leaderOf(slot));
@@ -397,8 +385,9 @@ export class Forwarding implements Hold {
       return true;
     }
     if (state.isBusy) return false;
-    if (this.#plan.kind !== "spanning") this.#runDivided(state, entry);
-    else if (entry.traits.watch !== "begins") {
+    if (this.#plan.kind !== "spanning") {
+      this.#fanOut(state, entry, this.#plan as FanOutPlan);
+    } else if (entry.traits.watch !== "begins") {
       this.#spanning.command(state, entry, true, slots);
     } else this.#spanning.watch(state, entry, this.#errandParts(client));
     return true;
@@ -434,9 +423,7 @@ export class Forwarding implements Hold {
         this.#server,
         state,
         entry,
-        this.spansShards
-          ? (...queue) => this.#spanning.execInstead(state, ...queue)
-          : undefined,
+        (...queue) => this.#spanning.execInstead(state, ...queue),
       );
     } else if (state.isBusy) return false;
     else if (client.isDirtyCas) dropTransaction(this.#server, state, entry);
@@ -454,7 +441,7 @@ export class Forwarding implements Hold {
 
   /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */
   returnsUnknownScript({ origin }: Client): boolean {
-    if (origin === undefined || !this.spansShards) return false;
+    if (origin === undefined) return false;
     origin.refuse(UNKNOWN_SCRIPT);
     return true;
   }
@@ -477,10 +464,7 @@ export class Forwarding implements Hold {
     const mayWait = (entry.flagBits & BLOCKING) !== 0;
     if (mayWait) state.beginWait(true);
     // The script may come back to run here, or be named by its digest for another shard.
-    if (
-      this.spansShards &&
-      entry.traits.script === "text"
-    ) {
+    if (entry.traits.script === "text") {
       this.#server.get(Scripting).load(
         core.argPtr(1),
         core.argLength(1),
@@ -512,16 +496,10 @@ export class Forwarding implements Hold {
   #whenApart(state: ClientCommands, entry: CommandEntry): Order["whenApart"] {
     const { firstKey, lastKey, flagBits, traits } = entry;
     if (firstKey === lastKey && (flagBits & MOVABLE) === 0) return undefined;
-    if (
-      !this.spansShards || traits.watch === "begins" || traits.transfersKeys
-    ) {
-      return traits.forwarding?.kind === "groups"
-        ? ({ bytes }) => this.#runApart(state, entry, bytes)
-        : undefined;
-    }
+    if (traits.watch === "begins" || traits.transfersKeys) return undefined;
     return ({ bytes, target, untilMs }, reason) => {
       if (reason === UNKNOWN_SCRIPT) {
-        this.#sendScript(state, entry, bytes, target);
+        this.#sendScript(state, bytes, target);
       }
       return this.#spanning.commandInstead(state, entry, bytes, untilMs);
     };
@@ -530,12 +508,11 @@ export class Forwarding implements Hold {
   /** Gives a shard the script of an EVALSHA, so that the next one runs there. */
   #sendScript(
     { client }: ClientCommands,
-    entry: CommandEntry,
     bytes: Uint8Array,
     target: Order["target"],
   ): void {
     const { core } = this.#server;
-    const [, digest] = new SavedRequest(core, entry, bytes).command;
+    const digest = bulkOf(elementsOf(bytes)![1])!;
     const script = this.#server.get(Scripting).find(core.putBytes(digest));
     if (script === undefined) return;
     this.errandsOf(client, true)
@@ -567,28 +544,10 @@ export class Forwarding implements Hold {
     };
   }
 
-  /** Has each key of a command looked for by itself: they are in several places. */
-  #runApart(
-    state: ClientCommands,
-    entry: CommandEntry,
-    bytes: Uint8Array,
-  ): Promise<Uint8Array> {
-    const request = new SavedRequest(this.#server.core, entry, bytes);
-    const found = planApart(request)!;
-    const { command } = request;
-    return this.#divide(state, entry, { plan: found, command });
-  }
-
-  /** Runs a command in several shards; the client waits meanwhile. */
-  #runDivided(state: ClientCommands, entry: CommandEntry): void {
-    const { core, executor } = this.#server;
+  /** Runs a keyless command in all shards; the client waits meanwhile. */
+  #fanOut(state: ClientCommands, entry: CommandEntry, found: FanOutPlan): void {
+    const { core, executor, random } = this.#server;
     const { client } = state;
-    const found = this.#plan;
-    assert(
-      found.kind !== "here" && found.kind !== "whole" &&
-        found.kind !== "refused" && found.kind !== "spanning",
-      "a command that is not divided",
-    );
     const command = frameArguments(core);
     if (command === undefined) {
       executor.rejections.reject(client, entry, OUT_OF_MEMORY);
@@ -597,35 +556,21 @@ export class Forwarding implements Hold {
     const isHeard = executor.noteForwarded(client, entry);
     const invalidate = trackerOf(this.#server, client, entry);
     state.beginWait(false);
-    this.#divide(state, entry, { plan: found, command }).then((reply) => {
-      if (client.isClosed) return;
-      if (isHeard) state.write(reply, true);
-      invalidate?.();
-      client.port.flush();
-      state.endWait();
-    }, (error) => {
-      if (!(error instanceof ErrandLost)) throw error;
-      client.port.close();
-    });
-  }
-
-  async #divide(
-    state: ClientCommands,
-    entry: CommandEntry,
-    command: DividedCommand,
-  ): Promise<Uint8Array> {
-    const { random } = this.#server;
-    const errands = this.errandsOf(state.client, isRepeatable(entry));
-    state.errands = errands;
-    const reply = await runDivided(
-      command,
-      this.#map!,
-      errands,
-      random,
-      this.#catalog,
+    const errands = state.errands = this.errandsOf(client, isRepeatable(entry));
+    fanOut(found, command, this.map, errands, random, this.#catalog).then(
+      (reply) => {
+        state.errands = undefined;
+        if (client.isClosed) return;
+        if (isHeard) state.write(reply, true);
+        invalidate?.();
+        client.port.flush();
+        state.endWait();
+      },
+      (error) => {
+        if (!(error instanceof ErrandLost)) throw error;
+        client.port.close();
+      },
     );
-    state.errands = undefined;
-    return reply;
   }
 
   // ------------------------------------------------------------------ clients

@@ -5,9 +5,8 @@ import {
   copyBytes,
   pooledBytes,
 } from "../../../base/byte_pool.ts";
-import { fromBytes, toBytes } from "../../../base/byte_string.ts";
+import { toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
-import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import {
   ARRAY,
   BULK,
@@ -51,42 +50,6 @@ export class FrameRequest implements Request {
   text(index: number): string {
     const { x } = this.#core;
     return this.#core.text(x.argPtr(index), x.argLength(index));
-  }
-}
-
-/** A command that has been copied, as RESP. */
-export class SavedRequest implements Request {
-  readonly name: string;
-  readonly traits: Traits;
-  /** Its arguments, the name included. */
-  readonly command: readonly Uint8Array[];
-  readonly #core: Core;
-  readonly #entry: CommandEntry;
-
-  constructor(core: Core, entry: CommandEntry, bytes: Uint8Array) {
-    this.#core = core;
-    this.#entry = entry;
-    this.name = entry.fullName;
-    this.traits = entry.traits;
-    this.command = elementsOf(bytes)!.map((element) => bulkOf(element)!);
-  }
-
-  get length(): number {
-    return this.command.length;
-  }
-
-  keys(): readonly number[] {
-    const args = this.command.map(fromBytes);
-    return getKeys(this.#entry.spec, args).map(({ index }) => index);
-  }
-
-  slot(index: number): number {
-    const key = this.command[index];
-    return this.#core.x.keySlot(this.#core.putBytes(key), key.length);
-  }
-
-  text(index: number): string {
-    return fromBytes(this.command[index]);
   }
 }
 

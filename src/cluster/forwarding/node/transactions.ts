@@ -48,9 +48,8 @@ export function queueRefusal(
   const request = new FrameRequest(core, entry);
   const problem = transaction.add(request, map);
   if (problem !== undefined) return problem;
-  transaction.isSpanning ||=
-    map.hasTransactions && followsPatterns(core, entry) ||
-    map.spansShards && (mayLeaveShard(request) || lacksKeys(core, entry));
+  transaction.isSpanning ||= followsPatterns(core, entry) ||
+    !map.isAlone && (mayLeaveShard(request) || lacksKeys(core, entry));
   return undefined;
 }
 
@@ -130,7 +129,7 @@ export function runTransaction(
   server: Server,
   state: ClientCommands,
   entry: CommandEntry,
-  instead?: (
+  instead: (
     entries: readonly CommandEntry[],
     bytes: Uint8Array,
   ) => Promise<Uint8Array>,
@@ -154,13 +153,12 @@ export function runTransaction(
     isRepeatable,
     watch: "ends",
     // Watched keys that have moved count as changed.
-    whenApart: instead &&
-      (({ bytes }) =>
-        watched.size > 0
-          ? Promise.resolve(
-            toBytes(client.protocol === 3 ? "_\r\n" : "*-1\r\n"),
-          )
-          : instead(queue.map(({ entry }) => entry), bytes)),
+    whenApart: ({ bytes }) =>
+      watched.size > 0
+        ? Promise.resolve(
+          toBytes(client.protocol === 3 ? "_\r\n" : "*-1\r\n"),
+        )
+        : instead(queue.map(({ entry }) => entry), bytes),
     onUnwatched: () => {
       if (isHeard) state.writeUnwatched();
     },

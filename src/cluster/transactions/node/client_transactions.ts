@@ -153,10 +153,10 @@ export class ClientTransactions {
     const isApart = client.tracking !== undefined || traits.usesAllKeys ||
       (flagBits & FLAG_BITS.blocking) !== 0;
     if (isApart) return undefined;
-    const { hasOpenSlots, isCurrent } = this.#coordinator.map;
+    const { hasOpenSlots } = this.#coordinator.map;
     const mayLock = (flagBits & CHANGES) !== 0 || traits.followsPatterns ||
       traits.script !== undefined;
-    return isCurrent && !hasOpenSlots && !mayLock ? "read" : "run";
+    return !hasOpenSlots && !mayLock ? "read" : "run";
   }
 
   /**

@@ -2,7 +2,8 @@
 
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Random } from "../../../base/interfaces.ts";
-import { type DividedCommand, runDivided } from "../../forwarding/divided.ts";
+import { fanOut } from "../../forwarding/fan_out.ts";
+import type { FanOutPlan } from "../../forwarding/plan.ts";
 import type { Errands } from "../../forwarding/errands.ts";
 import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
@@ -216,8 +217,8 @@ async function runEverywhere(
     return reply;
   };
   const plan = context.facts.traitsOf(statement)
-    .forwarding as DividedCommand["plan"];
+    .forwarding as FanOutPlan;
   const command = statement.args.map(toBytes);
-  const reply = await runDivided({ plan, command }, map, { run }, random);
+  const reply = await fanOut(plan, command, map, { run }, random);
   return { reply: fromBytes(reply) };
 }

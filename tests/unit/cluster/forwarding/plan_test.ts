@@ -19,6 +19,7 @@ const DIVISION: Division = {
   ownerOf: (slot) => slot < 90 ? Math.floor(slot / 10) : NOBODY,
   shardCount: 9,
   own: 0,
+  isAlone: false,
 };
 
 /** A request whose keys say in which slots they are: `name{12}`. */
@@ -44,6 +45,7 @@ function describe(line: string): string {
     case "here":
     case "scan":
     case "random":
+    case "spanning":
       return found.kind;
     case "whole":
       return `whole ${found.slot}`;
@@ -51,13 +53,6 @@ function describe(line: string): string {
       return found.text;
     case "everywhere":
       return `${found.at}: ${found.joining}`;
-    case "parts":
-      return `${found.joining}: ` + found.parts.map((part) => {
-        const places = part.map(({ place }) => place);
-        const indexes = part.flatMap((group) => [...group.arguments]);
-        const shown = [...indexes, ...found.trailing].map((at) => words[at]);
-        return `${part[0].slot} [${places}] ${shown.join(" ")}`;
-      }).join(", ");
   }
 }
 
@@ -91,50 +86,26 @@ Deno.test("a command runs where its keys are, whatever their slots, and without 
   ) assert.equal(describe(command), expected, command);
 });
 
-Deno.test("keys of several shards are an error that names two of them", () => {
+Deno.test("keys of several shards need a transaction, which MIGRATE cannot use", () => {
   const error = "CROSSSLOT Keys in request don't hash to the same shard:";
   for (
     const [command, expected] of [
-      ["RENAME a{12} b{27}", `${error} 'a{12}' and 'b{27}'`],
-      ["SUNION a{12} b{13} c{3}", `${error} 'a{12}' and 'c{3}'`],
-      ["EVAL return 2 a{12} b{33} x", `${error} 'a{12}' and 'b{33}'`],
-      ["BLPOP a{12} b{25} 0", `${error} 'a{12}' and 'b{25}'`],
-      ["MSETNX a{12} 1 b{23} 2", `${error} 'a{12}' and 'b{23}'`],
+      ["RENAME a{12} b{27}", "spanning"],
+      ["EVAL return 2 a{12} b{33} x", "spanning"],
+      ["BLPOP a{12} b{25} 0", "spanning"],
+      ["MGET a{12} b{3} c{17}", "spanning"],
+      ["MGET a{12} b{17}", "whole 12"],
+      ["MSET a{12} {3} b{17} {3}", "whole 12"],
+      ["JSON.MGET a{12} {3}", "whole 12"],
+      // Its handler says what is wrong, which a replica would not let it.
+      ["MSET a{12} 1 b{13}", "spanning"],
       [
-        `PFCOUNT a\n{1} é${"b".repeat(99)}{23}`,
+        `MIGRATE h 1  0 1 KEYS a\n{1} é${"b".repeat(99)}{23}`,
         `${error} 'a?{1}' and '??${"b".repeat(62)}...'`,
       ],
       ["GET a{90}", "CLUSTERDOWN Hash slot not served"],
       ["SUNION a{12} b{90}", "CLUSTERDOWN Hash slot not served"],
       ["MGET a{12} b{90}", "CLUSTERDOWN Hash slot not served"],
-    ]
-  ) assert.equal(describe(command), expected, command);
-});
-
-Deno.test("commands of independent keys are split, if the keys are in several shards", () => {
-  for (
-    const [command, expected] of [
-      [
-        "MGET a{12} b{3} c{17} d{25}",
-        "places: 12 [0,2] a{12} c{17}, 3 [1] b{3}, 25 [3] d{25}",
-      ],
-      ["MGET a{12} b{17}", "whole 12"],
-      [
-        "MSET a{12} 1 b{3} 2 c{17} 3",
-        "first: 12 [0,2] a{12} 1 c{17} 3, 3 [1] b{3} 2",
-      ],
-      ["MSET a{12} 1 b{3}", "here"],
-      ["MGET", "here"],
-      ["DEL a{12} b{3} a{12}", "sum: 12 [0,2] a{12} a{12}, 3 [1] b{3}"],
-      ["UNLINK a{12} b{3}", "sum: 12 [0] a{12}, 3 [1] b{3}"],
-      ["EXISTS a{12} b{3}", "sum: 12 [0] a{12}, 3 [1] b{3}"],
-      ["TOUCH a{12} b{3}", "sum: 12 [0] a{12}, 3 [1] b{3}"],
-      ["JSON.MGET a{12} b{3} $", "places: 12 [0] a{12} $, 3 [1] b{3} $"],
-      ["JSON.MGET a{12} $", "whole 12"],
-      [
-        "JSON.MSET a{12} $ 1 b{3} $ 2",
-        "first: 12 [0] a{12} $ 1, 3 [1] b{3} $ 2",
-      ],
     ]
   ) assert.equal(describe(command), expected, command);
 });
@@ -150,7 +121,7 @@ Deno.test("commands about all data run in every shard, or in one after another",
       ["WAIT 1 0", "shards: least"],
       ["WAITAOF 1 1 0", "shards: least of each"],
       ["SCRIPT LOAD x", "nodes: first"],
-      ["SCRIPT EXISTS x", "shards: least of each"],
+      ["SCRIPT EXISTS x", "here"],
       ["SCRIPT KILL", "shards: any"],
       ["FUNCTION LOAD x", "shards: first"],
       ["SCAN 0", "scan"],
@@ -164,7 +135,7 @@ const OF_THE_NODE =
   /^(acl|client|cluster|commandlog|config|hotkeys|latency|memory|slowlog)\||^(info|ping|function\|stats)$/;
 
 Deno.test("a node that nobody has given slots yet answers for itself", () => {
-  const alone = { ownerOf: () => NOBODY, shardCount: 0, own: 0 };
+  const alone = { ownerOf: () => NOBODY, shardCount: 0, own: 0, isAlone: true };
   // Tools look at a node so before they add it to a cluster.
   for (const line of ["DBSIZE", "FUNCTION RESTORE x", "SCAN 0", "RANDOMKEY"]) {
     assert.deepEqual(plan(request(line.split(" ")), alone), { kind: "here" });
@@ -229,23 +200,7 @@ Deno.test("every command with keys runs in their shard, and never reaches anothe
     assert.equal(one.kind, "whole", fullName);
     if (keys.length === 1) continue;
     const across = plan(call([15, 25]), DIVISION);
-    if (traits.forwarding === undefined) {
-      assert.equal(across.kind, "refused", fullName);
-      continue;
-    }
-    assert.equal(across.kind, "parts", fullName);
-    if (across.kind !== "parts") continue;
-    const all = call([15, 25]);
-    const seen = new Set<number>(across.trailing);
-    for (const part of across.parts) {
-      const owners = part.map(({ slot }) => DIVISION.ownerOf(slot));
-      assert.equal(new Set(owners).size, 1, fullName);
-      for (const group of part) {
-        assert.equal(all.slot(group.arguments[0]), group.slot, fullName);
-        for (const index of group.arguments) seen.add(index);
-      }
-    }
-    assert.equal(seen.size, all.length - 1, `${fullName}: all arguments`);
+    assert.equal(across.kind, "spanning", fullName);
   }
   assert.ok(checkedCount > 180, `only ${checkedCount} commands`);
 });
@@ -256,7 +211,10 @@ function transaction(...commands: string[]): (string | undefined)[] {
   const errors = commands.map((line) =>
     found.add(request(line.split(" ")), DIVISION)
   );
-  return [...errors.filter((error) => error !== undefined), `${found.slot}`];
+  return [
+    ...errors.filter((error) => error !== undefined),
+    found.isSpanning ? "spanning" : `${found.slot}`,
+  ];
 }
 
 Deno.test("a transaction runs where its keys are, and takes along what may run anywhere", () => {
@@ -266,24 +224,18 @@ Deno.test("a transaction runs where its keys are, and takes along what may run a
   assert.deepEqual(transaction("PING", "CONFIG GET x"), ["undefined"]);
   assert.deepEqual(transaction("CONFIG GET x", "GET a{3}"), ["3"]);
   assert.deepEqual(transaction("MGET a{12} b{13}", "PUBLISH a b"), ["12"]);
-  assert.deepEqual(transaction("GET a{12}", "CONFIG GET x"), [
-    "ERR 'config|get' runs on this node and is not allowed in a transaction on another shard",
-    "12",
-  ]);
-  assert.deepEqual(transaction("CONFIG GET x", "GET a{12}"), [
-    "ERR 'config|get' runs on this node and is not allowed in a transaction on another shard",
-    "12",
-  ]);
-  assert.deepEqual(transaction("GET a{12}", "GET b{23}"), [
-    "CROSSSLOT Keys in request don't hash to the same shard: 'a{12}' and 'b{23}'",
-    "12",
-  ]);
-  assert.deepEqual(transaction("MGET a{12} b{23}"), [
-    "CROSSSLOT Keys in request don't hash to the same shard: 'a{12}' and 'b{23}'",
-    "undefined",
-  ]);
-  assert.deepEqual(transaction("DBSIZE", "GET a{90}"), [
-    "ERR 'dbsize' runs on all shards and is not allowed in a transaction",
+  for (
+    const commands of [
+      ["GET a{12}", "CONFIG GET x"],
+      ["CONFIG GET x", "GET a{12}"],
+      ["GET a{12}", "GET b{23}"],
+      ["MGET a{12} b{23}"],
+      ["DBSIZE"],
+      ["WAIT 0 0"],
+    ]
+  ) assert.deepEqual(transaction(...commands), ["spanning"], `${commands}`);
+  assert.deepEqual(transaction("FUNCTION FLUSH", "GET a{90}"), [
+    "ERR 'function|flush' runs on all shards and is not allowed in a transaction",
     "CLUSTERDOWN Hash slot not served",
     "undefined",
   ]);

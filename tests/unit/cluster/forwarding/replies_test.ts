@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
-import {
-  interleave,
-  join,
-} from "../../../../src/cluster/forwarding/joined_replies.ts";
+import { join } from "../../../../src/cluster/forwarding/joined_replies.ts";
 import {
   elementsOf,
   ReplyError,
@@ -142,22 +139,6 @@ Deno.test("one error is the reply of all, unless one success is enough", () => {
   assert.equal(joined("any", "-NOTBUSY\r\n", "+OK\r\n"), "+OK\r\n");
   assert.equal(joined("any", "-NOTBUSY\r\n", "-B\r\n"), "-B\r\n");
   assert.equal(joined("any", "-A\r\n", "-B\r\n"), "-A\r\n");
-});
-
-Deno.test("elements from several shards stand where their keys stood", () => {
-  const merge = (replies: string[], places: number[][]) =>
-    fromBytes(interleave(replies.map(toBytes), places));
-  const replies = ["*2\r\n$1\r\na\r\n$-1\r\n", "*1\r\n*1\r\n:1\r\n"];
-  assert.equal(
-    merge(replies, [[2, 0], [1]]),
-    "*3\r\n$-1\r\n*1\r\n:1\r\n$1\r\na\r\n",
-  );
-  assert.equal(
-    merge([replies[0], "-ERR no\r\n"], [[2, 0], [1]]),
-    "-ERR no\r\n",
-  );
-  assert.throws(() => merge(replies, [[0], [1]]), ReplyError);
-  assert.throws(() => merge(["+OK\r\n"], [[0]]), ReplyError);
 });
 
 Deno.test("only arrays have elements", () => {

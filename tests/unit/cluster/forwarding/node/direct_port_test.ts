@@ -49,7 +49,7 @@ Deno.test("the advertised port answers keyless commands for its own node", async
   });
 });
 
-Deno.test("the advertised port redirects to advertised ports, and still splits multi-shard commands", async () => {
+Deno.test("the advertised port redirects to advertised ports, and still serves MGET over several shards", async () => {
   await simulate(async (world) => {
     const { servers, keys: [a, b, c] } = await start(world);
     const client = await servers[0].connect(DIRECT_PORT);

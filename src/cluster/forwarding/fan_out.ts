@@ -1,0 +1,116 @@
+/** Keyless commands that all shards run, with one reply for the client. */
+
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
+import type { Random } from "../../base/interfaces.ts";
+import { isError, ReplyError } from "../../base/resp/replies.ts";
+import type { ClusterMap } from "./cluster_map.ts";
+import type { Errands } from "./errands.ts";
+import { errorReply, join, numberOf } from "./joined_replies.ts";
+import { type FanOutPlan, UNSERVED } from "./plan.ts";
+import { listKeys, runInAll, scanSlots } from "./slot_scan.ts";
+
+/** The cluster's catalog, for the commands that change functions and scripts. */
+export interface CodeCatalog {
+  readonly isOn: boolean;
+  /** Whether the catalog takes a command's change from one shard to all nodes. */
+  spreads(command: readonly Uint8Array[]): boolean;
+}
+
+/**
+ * Resolves to the joined reply. Rejects with `ErrandLost` if nobody knows what has become of a
+ * command that may have changed something.
+ * @param command its arguments, beginning with the name
+ */
+export async function fanOut(
+  plan: FanOutPlan,
+  command: readonly Uint8Array[],
+  map: ClusterMap,
+  errands: Pick<Errands, "run">,
+  random: Random,
+  catalog?: CodeCatalog,
+): Promise<Uint8Array> {
+  if (map.shardCount === 0) return errorReply(UNSERVED);
+  try {
+    if (plan.kind === "scan") return await scanSlots(command, map, errands);
+    if (plan.kind === "random") {
+      return await randomKey(command, map, errands, random);
+    }
+    if (plan.changesCode && catalog?.isOn) {
+      return await changeCode(command, plan.at, map, errands, catalog);
+    }
+    if (plan.joining === "elements") {
+      return await listKeys(command, map, errands);
+    }
+    if (plan.at === "nodes") tellReplicas(map, errands, command);
+    return join(await runInAll(map, errands, command), plan.joining);
+  } catch (error) {
+    if (!(error instanceof ReplyError)) throw error;
+    return errorReply(
+      `ERR Cannot merge the replies of the shards: ${error.message}`,
+    );
+  }
+}
+
+/** They are not waited for: one may be down. */
+function tellReplicas(
+  map: ClusterMap,
+  errands: Pick<Errands, "run">,
+  command: readonly Uint8Array[],
+): void {
+  for (const node of map.replicas()) {
+    errands.run(node, command).catch(() => {});
+  }
+}
+
+/** The nearest shard checks and runs the command, and the catalog takes it to the others. */
+async function changeCode(
+  command: readonly Uint8Array[],
+  at: "shards" | "nodes",
+  map: ClusterMap,
+  errands: Pick<Errands, "run">,
+  catalog: CodeCatalog,
+): Promise<Uint8Array> {
+  const [first, ...others] = map.shards()
+    .toSorted((a, b) => a.distance - b.distance);
+  const isSpread = catalog.spreads(command);
+  const reply = await errands.run(first.slot, command);
+  if (isError(reply) || isSpread && catalog.spreads(command)) return reply;
+  if (at === "nodes") tellReplicas(map, errands, command);
+  // The catalog may have brought the other shards all or a part of the change.
+  const again = at === "nodes" ? command : replacing(command);
+  const replies = await Promise.all(
+    others.map(({ slot }) => errands.run(slot, again)),
+  );
+  return replies.find((one) =>
+    isError(one) && !fromBytes(one).startsWith("-ERR Library not found")
+  ) ?? reply;
+}
+
+/** The form of a `FUNCTION` command that does not mind libraries that exist. */
+function replacing(command: readonly Uint8Array[]): readonly Uint8Array[] {
+  const [container, name, payload, policy] = command;
+  const replace = toBytes("REPLACE");
+  if (/^load$/i.test(fromBytes(name))) {
+    return [container, name, replace, command.at(-1)!];
+  }
+  const isAppending = /^restore$/i.test(fromBytes(name)) &&
+    (policy === undefined || /^append$/i.test(fromBytes(policy)));
+  return isAppending ? [container, name, payload, replace] : command;
+}
+
+/** A key of any shard, each shard as likely as it has keys. */
+async function randomKey(
+  command: readonly Uint8Array[],
+  map: ClusterMap,
+  errands: Pick<Errands, "run">,
+  random: Random,
+): Promise<Uint8Array> {
+  const shards = map.shards();
+  const sizes = await runInAll(map, errands, [toBytes("DBSIZE")]);
+  const error = sizes.find(isError);
+  if (error !== undefined) return error;
+  const counts = sizes.map(numberOf);
+  let left = random.fraction() * counts.reduce((sum, count) => sum + count, 0);
+  const chosen = counts.findIndex((count) => (left -= count) < 0);
+  return await errands.run(shards[Math.max(0, chosen)].slot, command);
+}
