@@ -9,6 +9,7 @@ import {
   ARRAY_MAX,
   HeapFull,
   latin1FromBytes,
+  meteredText,
   Table,
 } from "./lua/mod.ts";
 import { errorObject, errorText } from "./error_object.ts";
@@ -111,8 +112,7 @@ export class ReplyReader {
     if (length < 0) return false;
     const start = this.#at;
     this.#at = start + length + 2;
-    allocate(length);
-    return latin1FromBytes(this.#core.u8, start, start + length);
+    return meteredText(this.#core.u8, start, start + length);
   }
 
   #array(): unknown {

@@ -7,12 +7,16 @@
  * One thing for all states: one script runs at a time, and the heap is one.
  */
 
+import { latin1FromBytes } from "../../base/latin1.ts";
+
 /** As rarely as a small integer allows. */
 export const NEVER = 2 ** 30 - 1;
 /** Bytes after which the heap is looked at however much room there was. */
-const LOOK_BYTES = 32 * 1024 * 1024;
+const LOOK_BYTES = 8 * 1024 * 1024;
 /** Shorter strings are no more than an instruction may need. */
 const LONG_TEXT = 512;
+/** Node.js keeps a longer string outside V8's heap, where the gauge would not see it. */
+const HEAP_TEXT_MAX = 1_000_000;
 /** Characters that are read as fast as a word of code is run. */
 const BYTES_A_STEP = 16;
 
@@ -61,6 +65,20 @@ export function announceText(text: string): void {
   if (length < LONG_TEXT) return;
   allocate(length);
   spend(length / BYTES_A_STEP | 0);
+}
+
+/** A string of some bytes, which is announced first. */
+export function meteredText(
+  bytes: Uint8Array,
+  start: number = 0,
+  end: number = bytes.length,
+): string {
+  allocate(end - start);
+  let text = "";
+  for (; end - start > HEAP_TEXT_MAX; start += HEAP_TEXT_MAX) {
+    text += latin1FromBytes(bytes, start, start + HEAP_TEXT_MAX);
+  }
+  return text + latin1FromBytes(bytes, start, end);
 }
 
 /** `===` of two strings. */

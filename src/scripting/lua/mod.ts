@@ -59,6 +59,7 @@ export {
   HeapFull,
   isSameText,
   meter,
+  meteredText,
   setHeapGauge,
   spend,
 } from "./meter.ts";

@@ -25,6 +25,7 @@ const PIECE_BYTES = 128;
 const PIECE_STEPS = 16;
 /** From here on a string without precision is taken whole. */
 const LONG_BYTES = 100;
+const QUOTED_PIECE_BYTES = 64 * 1024;
 
 /** The text between `%` and the letter, and where the letter is. */
 function scan(
@@ -160,11 +161,15 @@ function toUnsigned(value: number): bigint {
 
 /** As a literal that Lua reads back. */
 function quoted(text: string): string {
-  // V8 notes where each of them is.
-  if (text.length >= LONG_BYTES) allocate(text.length * 32);
-  const inside = text.replaceAll(/["\\\n\r\0]/g, (each) => {
-    if (each === "\r") return "\\r";
-    return each === "\0" ? "\\000" : `\\${each}`;
-  });
+  let inside = "";
+  for (let at = 0; at < text.length; at += QUOTED_PIECE_BYTES) {
+    const piece = text.slice(at, at + QUOTED_PIECE_BYTES);
+    // V8 notes where each match is.
+    if (piece.length >= LONG_BYTES) allocate(piece.length * 32);
+    inside += piece.replaceAll(/["\\\n\r\0]/g, (each) => {
+      if (each === "\r") return "\\r";
+      return each === "\0" ? "\\000" : `\\${each}`;
+    });
+  }
   return `"${inside}"`;
 }

@@ -35,8 +35,8 @@ import {
   type LuaState,
 } from "./fengari.ts";
 import { giveWay } from "./interrupt.ts";
-import { bytesFromLatin1, latin1FromBytes } from "./latin1.ts";
-import { allocate, spend } from "./meter.ts";
+import { bytesFromLatin1 } from "./latin1.ts";
+import { allocate, meteredText, spend } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import { Matcher, PAUSED } from "./patterns.ts";
 import { PAUSE, runSteps, type Steps } from "./resumable.ts";
@@ -111,14 +111,14 @@ function mapCase(text: string, isUpper: boolean): string {
   if (!BEYOND_ASCII.test(text)) {
     return isUpper ? text.toUpperCase() : text.toLowerCase();
   }
-  allocate(2 * text.length);
+  allocate(text.length);
   const bytes = bytesFromLatin1(text);
   const first = isUpper ? 97 : 65;
   for (let index = 0; index < bytes.length; index++) {
     const byte = bytes[index];
     if (byte >= first && byte < first + 26) bytes[index] = byte ^ 32;
   }
-  return latin1FromBytes(bytes);
+  return meteredText(bytes);
 }
 
 function lower(state: LuaState): number {
@@ -143,8 +143,8 @@ function rep(state: LuaState): number {
 
 function reverse(state: LuaState): number {
   const text = checkText(state, 1);
-  allocate(2 * text.length);
-  pushText(state, latin1FromBytes(bytesFromLatin1(text).reverse()));
+  allocate(text.length);
+  pushText(state, meteredText(bytesFromLatin1(text).reverse()));
   return 1;
 }
 

@@ -11,6 +11,7 @@ import {
   type Runnable,
   type ScriptArguments,
 } from "../mod.ts";
+import type { HeapUse } from "./script_heap.ts";
 import type { ScriptRights } from "../../server/execution/admission_rule.ts";
 
 /** Texts for the log and for the script's client when a script is ended. */
@@ -75,6 +76,7 @@ export interface FoundScript {
   readonly writer: ArgumentWriter;
   readonly given: ScriptArguments;
   readonly rights: ScriptRights;
+  readonly heapUse: HeapUse;
 }
 
 /** A script begins for the current command. */

@@ -52,6 +52,7 @@ import {
 } from "./script_run.ts";
 import { scriptEnvironment } from "./script_environment.ts";
 import { flagsOfScript } from "./script_flags.ts";
+import { HeapUse, ScriptHeap } from "./script_heap.ts";
 import { ScriptTimes } from "./script_times.ts";
 import { ScriptUndo } from "./script_undo.ts";
 import { Suspension } from "../../server/execution/suspension.ts";
@@ -87,6 +88,7 @@ export class Scripting implements ScriptRunner {
   readonly #caller: ScriptCaller;
   readonly #undo: ScriptUndo;
   readonly #writer: ArgumentWriter;
+  readonly #heap: ScriptHeap;
   #replies: ReplyWriter | undefined = undefined;
   #machine: ScriptMachine | undefined = undefined;
   #scripts: ScriptCache | undefined = undefined;
@@ -110,6 +112,11 @@ export class Scripting implements ScriptRunner {
     this.#caller = new ScriptCaller(server);
     this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
     this.#undo = new ScriptUndo(server);
+    this.#heap = new ScriptHeap(
+      server.process,
+      server.heapRoom,
+      server.transient,
+    );
     setHeapGauge(this.#heapGauge);
   }
 
@@ -313,6 +320,7 @@ export class Scripting implements ScriptRunner {
     this.#replies ??= new ReplyWriter(call.core, call.reply);
     const run = newRun(call, script);
     this.#caller.begin(this.#rightsOf(call, script, isReadOnly));
+    this.#heap.use.reset();
     const given = argumentTables(call, script, keyCount);
     if (given === undefined) return call.reply.error("ERR not enough memory");
     const program = this.#programOf(script);
@@ -322,6 +330,7 @@ export class Scripting implements ScriptRunner {
       return call.reply.error("ERR commands are nested too deeply");
     }
     this.#run = run;
+    this.#heap.use.isBounded = !call.isReplay;
     setHeapGauge(this.#heapGauge);
     this.#enter();
     const outcome = program === undefined
@@ -348,11 +357,33 @@ export class Scripting implements ScriptRunner {
     keyCount: number,
     isReadOnly: boolean,
   ): void {
-    const given = argumentTables(call, script, keyCount);
+    const heapUse = new HeapUse();
+    const given = this.metered(
+      heapUse,
+      () => argumentTables(call, script, keyCount),
+    );
     if (given === undefined) return call.reply.error("ERR not enough memory");
+    heapUse.isBounded = true;
     const [machine, writer] = [this.#machineOf(script), this.#writer];
     const rights = this.#rightsOf(call, script, isReadOnly);
-    this.#found!.push({ script, machine, writer, given, rights });
+    this.#found!.push({ script, machine, writer, given, rights, heapUse });
+  }
+
+  /** Calls `work`, whose allocations are those of a script that runs elsewhere. */
+  metered<Value>(use: HeapUse, work: () => Value): Value {
+    const own = this.#heap.use;
+    this.#heap.use = use;
+    setHeapGauge(this.#heapGauge);
+    try {
+      return work();
+    } finally {
+      this.#heap.use = own;
+    }
+  }
+
+  /** Within `metered`: whether that script holds more memory than it may. */
+  get isOverBudget(): boolean {
+    return this.#heap.roomBytes(0) < 0;
   }
 
   /**
@@ -470,6 +501,7 @@ export class Scripting implements ScriptRunner {
     const { state, escape } = this.#caller;
     this.#writer.end();
     this.#run = undefined;
+    this.#heap.use.isBounded = false;
     this.#server.state.isScriptBusy = false;
     if (escape !== undefined) {
       this.#undo.takeBack();
@@ -597,7 +629,7 @@ export class Scripting implements ScriptRunner {
 
   /** Bytes that scripts may still put into V8's heap. If they are fewer than wanted, the script ends. */
   #heapRoom(wantedBytes: number): number {
-    const roomBytes = this.#server.heapRoom.bytes(wantedBytes);
+    const roomBytes = this.#heap.roomBytes(wantedBytes);
     if (roomBytes < wantedBytes && this.#run !== undefined) {
       this.#run.killer ??= "memory";
     }

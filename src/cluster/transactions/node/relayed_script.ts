@@ -22,7 +22,10 @@ import {
 } from "../../../scripting/mod.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { replyScriptError } from "../../../scripting/node/script_reply.ts";
-import type { FoundScript } from "../../../scripting/node/script_run.ts";
+import {
+  type FoundScript,
+  KILLED,
+} from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
 import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
@@ -189,7 +192,7 @@ export class RelayedScript implements ScriptHost {
   };
 
   /** Runs Lua until it ends or is suspended. */
-  #slice({ writer }: FoundScript, run: () => void): void {
+  #slice({ writer, heapUse }: FoundScript, run: () => void): void {
     const { core: { x }, pubsub, turns } = this.#server;
     turns.tick();
     pubsub.hold = this.#hold;
@@ -199,7 +202,7 @@ export class RelayedScript implements ScriptHost {
           // No kernel may run a command here.
           x.laneMode(this.#client.db, 0);
           writer.begin(x.frameRoom(0));
-          run();
+          this.#server.get(Scripting).metered(heapUse, run);
           writer.end();
         }, 0)
       );
@@ -365,6 +368,10 @@ export class RelayedScript implements ScriptHost {
   interrupt(isYieldable: boolean): InterruptAction {
     const nowMs = this.#server.clock.monotonicMs();
     if (nowMs > this.#scope.untilMs) return { error: TOO_SLOW };
-    return isYieldable && nowMs > this.#sliceEndMs ? "yield" : "continue";
+    if (nowMs <= this.#sliceEndMs) return "continue";
+    if (this.#server.get(Scripting).isOverBudget) {
+      return { error: KILLED.memory.error };
+    }
+    return isYieldable ? "yield" : "continue";
   }
 }

@@ -42,3 +42,18 @@ spanning(
     assert.deepEqual(await exec(client, call), [1]);
   },
 );
+
+spanning(
+  "a script that uses several shards ends when it outgrows the budget",
+  async ({ cluster, client }) => {
+    await client.call("CONFIG", "SET", "maxmemory", "16mb");
+    const keys = [cluster.key(0), cluster.key(1)];
+    const script = `for _, key in ipairs(KEYS) do redis.call('INCR', key) end
+      return #string.rep('x', 1e8):upper()`;
+    await assert.rejects(
+      client.call("EVAL", script, 2, ...keys),
+      /not enough memory/,
+    );
+    assert.equal(await client.call("EXISTS", ...keys), 0);
+  },
+);
