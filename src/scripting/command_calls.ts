@@ -13,7 +13,6 @@ const TIMED_ONE_IN = 32;
 const COMMAND_STEPS = 1000;
 const REPLY_BYTES_A_STEP = 64;
 
-/** See the top of the file. */
 export class CommandCalls {
   /** The last reply, or why there is none, is an error. */
   isError = false;

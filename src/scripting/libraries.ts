@@ -35,7 +35,6 @@ function bytesOf({ name, code, functions }: Library): number {
   return bytes;
 }
 
-/** See the top of the file. */
 export class Libraries {
   readonly #libraries = new Map<string, Library>();
   /** By name in lower case: FCALL does not mind the case. */

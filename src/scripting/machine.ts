@@ -58,7 +58,7 @@ export function functionOf({ closure }: CompiledScript): TValue {
   return new TaggedValue(LUA_TFUNCTION, closure);
 }
 
-/** See the top of the file. */
+/** A Lua state with Redis's API, which runs one script at a time. */
 export class Machine {
   readonly state: LuaState;
   readonly globals: Table;

@@ -16,7 +16,7 @@ export interface ScriptArguments {
   readonly args: Table;
 }
 
-/** See the top of the file. */
+/** A machine that compiles a script to JavaScript from its second run. */
 export abstract class CompilingMachine extends Machine {
   readonly #compiled: CompiledScripts;
 

@@ -27,7 +27,6 @@ const VALUES_MAX = 7000;
 /** Values that are given on as fast as a word of code is run. */
 const VALUES_A_STEP = 4;
 
-/** See the top of the file. */
 export function basicFunctions(rest: FindRest): LibraryFunctions {
   const [tostring, tonumber] = ["tostring", "tonumber"].map(rest);
   return {

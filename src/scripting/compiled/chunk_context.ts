@@ -21,7 +21,6 @@ interface VariableFacts {
   shared: Table | undefined;
 }
 
-/** See the top of the file. */
 export class ChunkContext {
   readonly trees: ChunkTrees;
   readonly find: FindName;

@@ -32,7 +32,7 @@ function isMultiple({ kind }: Expression): boolean {
   return kind === "call" || kind === "vararg";
 }
 
-/** See the top of the file. The names that it uses are those of operations.ts and values.ts. */
+/** Translates expressions to code that calls the names of operations.ts and values.ts. */
 export abstract class ExpressionTranslator {
   protected readonly chunk: ChunkContext;
   protected readonly tree: FunctionTree;

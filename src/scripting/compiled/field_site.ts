@@ -8,7 +8,7 @@ import { bail } from "./bail.ts";
 import { assign, inherited } from "./metamethods.ts";
 import { isNan } from "./values.ts";
 
-/** See the top of the file. */
+/** An inline cache: the position at which one expression last found its field. */
 export class FieldSite {
   readonly name: string;
   /** The keys of the last table, and where the field was; 0: they were its own. */

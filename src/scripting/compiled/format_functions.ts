@@ -24,7 +24,6 @@ function getField(): never {
   return bail("a metatable whose fields a function computes");
 }
 
-/** See the top of the file. */
 export function formatFunctions(
   cjson: Table,
   calls: InterpreterCalls,

@@ -19,7 +19,6 @@ type Kind<K extends Statement["kind"]> = Extract<Statement, { kind: K }>;
 /** Places on V8's stack that any function takes, besides its variables. */
 const FRAME_PLACES = 100;
 
-/** See the top of the file. */
 export class FunctionTranslator extends ExpressionTranslator {
   /** Blocks around the present statement, of this function. */
   #depth = 0;

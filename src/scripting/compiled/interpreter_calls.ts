@@ -23,7 +23,7 @@ import { type Callable, many, Values } from "./values.ts";
 /** Thrown by the interpreter for an error of Lua's. */
 const ERROR = { status: 0, previous: null };
 
-/** See the top of the file. Errors leave the thread of no use. */
+/** Calls library functions on a Lua thread of its own, which is useless after an error. */
 export class InterpreterCalls {
   readonly #main: LuaState;
   /** The generator of random numbers when the run began. */

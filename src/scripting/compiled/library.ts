@@ -37,7 +37,7 @@ const CALL_BACK: ReadonlySet<string> = new Set([
   ...["string.gsub", "table.foreach", "table.foreachi", "table.sort"],
 ]);
 
-/** See the top of the file. */
+/** The standard library for compiled code, with the interpreter's functions as its fallback. */
 export class Library {
   readonly #globals: Table;
   readonly #calls: InterpreterCalls;

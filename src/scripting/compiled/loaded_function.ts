@@ -25,7 +25,7 @@ import { FunctionTranslator } from "./functions.ts";
 import type { FindName } from "./names.ts";
 import { returnsOne } from "./returns.ts";
 
-/** See the top of the file. */
+/** A function of a loaded library, with the source from which it can be compiled. */
 export interface LoadedFunction {
   readonly closure: LuaClosure;
   /** Text of the chunk that it is from. */

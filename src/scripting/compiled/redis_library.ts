@@ -36,7 +36,6 @@ export interface RedisLibraryParts {
   host(): ScriptHost;
 }
 
-/** See the top of the file. */
 export function redisLibrary(
   parts: RedisLibraryParts,
 ): Readonly<Record<string, LibraryFunction>> {

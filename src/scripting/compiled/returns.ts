@@ -3,7 +3,6 @@
 import type { Block, FunctionTree, Statement } from "../lua/ast.ts";
 import { blocksOf } from "./assignments.ts";
 
-/** See the top of the file. */
 export function returnsOne({ body }: FunctionTree): boolean {
   return alwaysReturns(body) && returnsOneIn(body);
 }

@@ -21,7 +21,6 @@ const PIECE_BYTES = 64;
 /** Items that are moved as fast as a word of code is run. */
 const MOVED_A_STEP = 8;
 
-/** See the top of the file. */
 export function tableFunctions(
   calls: InterpreterCalls,
   rest: FindRest,

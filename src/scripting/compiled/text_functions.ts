@@ -9,7 +9,6 @@ import {
   written,
 } from "./names.ts";
 
-/** See the top of the file. */
 export function textFunctions(rest: FindRest): LibraryFunctions {
   const [sub, byte, gsub] = ["string.sub", "string.byte", "string.gsub"].map(
     rest,

@@ -22,7 +22,6 @@ const enum Type {
   Number = 3,
   String = 4,
   Table = 5,
-  Native = 22,
 }
 
 /** How many arguments the running function was given (or values are on its stack). */

@@ -13,7 +13,7 @@ const SEARCHED_MAX = 8;
 /** V8 has no larger maps. */
 export const NODES_MAX = 2 ** 24;
 
-/** See the top of the file. Places are those of the arrays; -1: there is none. */
+/** The hash part of a table. A place is an index of its arrays, or -1 for none. */
 export class Nodes {
   /** So many of the arrays' places are in use, from the first on. */
   size = 0;

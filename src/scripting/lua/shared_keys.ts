@@ -14,7 +14,7 @@ const KEYS_MAX = 32;
 let knownCount = 0;
 let lastNumber = 0;
 
-/** See the top of the file. */
+/** A hidden class: the ordered keys that tables with the same fields share. */
 export class SharedKeys {
   /** Above 0. */
   readonly number = ++lastNumber;

@@ -6,7 +6,6 @@ import { SCRIPTING_OPTIONS } from "../options.ts";
 
 const LEVELS = ["debug", "verbose", "notice", "warning"] as const;
 
-/** See the top of the file. */
 export function scriptEnvironment(server: Server): ScriptEnvironment {
   const { core, config, log } = server;
   return {

@@ -11,7 +11,7 @@ const SHORT_STEPS = 20_000;
 
 type Timed = Readonly<Pick<Runnable, "microseconds">>;
 
-/** See the top of the file. All times are in microseconds. */
+/** Times a sample of each script's runs, in microseconds. */
 export class ScriptTimes {
   readonly #named: (naming: ScriptNaming) => Timed | undefined;
   /** The script that runs, or has run last. */
