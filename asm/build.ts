@@ -97,7 +97,11 @@ function binaryOf({ module, invariants }: Job): string {
 }
 
 function isFresh(job: Job): boolean {
-  const sourceMs = newestSource("asm", job.module);
+  // The lock file has the compiler's version.
+  const sourceMs = Math.max(
+    newestSource("asm", job.module),
+    Deno.statSync("deno.lock").mtime?.getTime() ?? 0,
+  );
   const generated = job.invariants ? [] : [job.module.declarations];
   try {
     return [binaryOf(job), CONSTANTS, ...generated].every((name) =>

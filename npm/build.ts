@@ -7,6 +7,8 @@
 
 import { strict as assert } from "node:assert";
 import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import { pathToFileURL } from "node:url";
 import * as esbuild from "esbuild";
 import { fengariSource } from "../bundle/fengari.ts";
 import { changedMs } from "../bundle/file_times.ts";
@@ -35,12 +37,18 @@ const SERVER = `${OUT}/server_entry.js`;
 const REAL_TIMERS =
   'const{setTimeout,clearTimeout,setInterval,clearInterval,setImmediate,queueMicrotask,performance,TextDecoder,TextEncoder}=require("./timers.cjs");\n';
 
+/** The priority queue that JSTS depends on, in the version that it chooses. */
+function jstsQueue(): string {
+  const require = createRequire(import.meta.resolve("jsts/package.json"));
+  return pathToFileURL(require.resolve("fastpriorityqueue")).href;
+}
+
 /** Packages of which parts are in the bundle, or in the console's. */
 const BUNDLED = [
   ...["fengari/src/llimits.js", "re2js", "json-p3"],
   ...["@opentelemetry/api", "preact", "uplot"],
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
-  ...["double-metaphone", "fastpriorityqueue", "@msgpack/msgpack"],
+  ...["double-metaphone", "@msgpack/msgpack", jstsQueue()],
   ...["@noble/hashes/hmac.js", "events", "ioredis"],
 ];
 /** JSTS has no file with its licence. Its own bundle begins with a notice instead. */

@@ -38,6 +38,16 @@ export function parsingSteps(source: string): number {
     (IGNORES_CASE.test(source) ? count(WIDE_RANGE) * STEPS.foldedRange : 0);
 }
 
+/** Whether an expression is refused for having more than 250 groups within each other. */
+export function nestsTooDeeply(source: string): boolean {
+  try {
+    RE2JS.compile(source);
+    return false;
+  } catch (error) {
+    return (error as Error).message.includes("nests too deeply");
+  }
+}
+
 /** Throws `CodeUnavailable`. */
 export function loadRegexCode(): void {
   loadChunksOf(RE2JS);
@@ -102,10 +112,10 @@ export class LinearRegex {
     this.#isMetered = true;
     const { dfa } = this.#expression.re2();
     const [closure, match] = [dfa.closure.bind(dfa), dfa.match.bind(dfa)];
-    dfa.closure = (instructions, flag) => {
-      const found = closure(instructions, flag);
+    dfa.closure = (instructions, flag, sizeMax) => {
+      const found = closure(instructions, flag, sizeMax);
       this.lastSteps += STEPS.state +
-        found.pcs.length * STEPS.stateInstruction +
+        (found?.pcs.length ?? this.size) * STEPS.stateInstruction +
         dfa.numClasses * STEPS.stateTransition;
       return found;
     };

@@ -1,6 +1,6 @@
 /** fast-check, with the seed and the scale of the test run. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { testSeed } from "./random.ts";
 import { scaled } from "./scale.ts";
 

@@ -11,7 +11,7 @@ import { servePages } from "./_pages.ts";
 
 const TOOLS = [
   ...[pinned("esbuild"), `vite@${vite.devDependencies.vite}`, VITEST],
-  ...["webpack@5.114.5", "happy-dom@21.0.4"],
+  ...["webpack@5.114.6", "happy-dom@21.1.2"],
 ];
 /** It needs the core, a chunk, and the second WASM module. */
 const PAGE_PROGRAM = `import { open } from "aikv";

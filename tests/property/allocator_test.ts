@@ -127,9 +127,9 @@ const sizes = fc.oneof(
   fc.integer({ min: 65_000, max: 500_000 }),
 );
 
-Deno.test("any sequence of taking, resizing and giving back is sound", () => {
+Deno.test("any sequence of taking, resizing and giving back is sound", async () => {
   const step = fc.tuple(fc.nat(2), fc.nat(), sizes);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 150, size: "max" }), (steps) => {
       const model = new Model();
       for (const [kind, which, bytes] of steps) {

@@ -92,9 +92,9 @@ function placesOf(text: string, document: unknown, stepsMax: number) {
   }
 }
 
-Deno.test("a path finds what json-p3 finds, or ends at its limit", () => {
+Deno.test("a path finds what json-p3 finds, or ends at its limit", async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(path, plain, (each, document) => {
       const text = `$${each}`;
       const places = placesOf(text, document, STEPS_MAX);
@@ -110,8 +110,8 @@ Deno.test("a path finds what json-p3 finds, or ends at its limit", () => {
   assert.ok(found > 1000, `only ${found} paths ended`);
 });
 
-Deno.test("a path that is repeated until it multiplies ends all the same", () => {
-  fc.assert(
+Deno.test("a path that is repeated until it multiplies ends all the same", async () => {
+  await fc.assert(
     fc.property(
       path,
       filter,

@@ -31,7 +31,7 @@ function textOf(value: JsonValue): string {
   return decoder.decode(writer.write(value));
 }
 
-function testSpace(name: string, test: (space: JsonSpace) => void): void {
+function testSpace(name: string, test: (space: JsonSpace) => unknown): void {
   Deno.test(name, async () => test(await JsonSpace.create()));
 }
 
@@ -194,8 +194,8 @@ class Model {
 
 testSpace(
   "random edits do what a plain model does",
-  (space) => {
-    fc.assert(
+  async (space) => {
+    await fc.assert(
       fc.property(plain, fc.array(step, { maxLength: 40 }), (root, steps) => {
         const model = new Model(space, "doc", root as Plain);
         for (const each of steps) model.apply(each);
@@ -264,10 +264,10 @@ function doAnything(space: JsonSpace, steps: readonly Step[]): void {
 
 testSpace(
   "whatever is done to documents in an undo log, rolling back restores it all",
-  (space) => {
+  async (space) => {
     const { x } = space.core;
     const steps = fc.array(step, { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, steps, (before, within) => {
         for (let db = 0; db < 2; db++) x.databaseFlush(db);
         while (x.retiredFree(1000) !== 0);
@@ -288,9 +288,9 @@ testSpace(
   },
 );
 
-testSpace("what is committed stays, and nothing leaks", (space) => {
+testSpace("what is committed stays, and nothing leaks", async (space) => {
   const { x } = space.core;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       x.undoBegin();
       doAnything(space, steps);
@@ -309,7 +309,7 @@ testSpace("what is committed stays, and nothing leaks", (space) => {
 const STRICTER =
   /number out of range|hex escape|recursion limit|UTF-8|Couldn't parse/;
 
-Deno.test("the parser accepts exactly what JSON.parse does, and reads the same", () => {
+Deno.test("the parser accepts exactly what JSON.parse does, and reads the same", async () => {
   const pieces = fc.constantFrom(
     ...'{}[]:,"\\ \n\t0123456789-+.eEtruefalsn'.split(""),
     ...[
@@ -331,7 +331,7 @@ Deno.test("the parser accepts exactly what JSON.parse does, and reads the same",
       return text.slice(0, place) + piece + text.slice(place + at % 2);
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const bytes = utf8(text);
       // A lone surrogate cannot come in, and would be another character.
@@ -361,8 +361,8 @@ Deno.test("the parser accepts exactly what JSON.parse does, and reads the same",
   );
 });
 
-Deno.test("bytes at random are refused or read, never anything else", () => {
-  fc.assert(
+Deno.test("bytes at random are refused or read, never anything else", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       try {
         parseJson(bytes);
@@ -381,9 +381,9 @@ const part = fc.constantFrom(
   ...["||", " ", "null", "true", "length(", "value(", "\\", "é", "\0", "\n"],
 );
 
-Deno.test("paths at random are refused or followed, never anything else", () => {
+Deno.test("paths at random are refused or followed, never anything else", async () => {
   const document = parseJson(utf8('{"a":[{"a":1},"x"],"b-c":{"a":[[0]]}}'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 14 }), (parts) => {
       try {
         compilePath(parts.join("")).find(document);
@@ -413,8 +413,8 @@ const rfcQuery = fc.array(segment, { maxLength: 4 }).map((each) =>
   `$${each.join("")}`
 );
 
-Deno.test("paths find what json-p3 itself finds in a plain value", () => {
-  fc.assert(
+Deno.test("paths find what json-p3 itself finds in a plain value", async () => {
+  await fc.assert(
     fc.property(rfcQuery, plain, (path, value) => {
       // json-p3 counts the halves of a character beyond U+FFFF as two.
       fc.pre(!/[\ud800-\udfff]/.test(JSON.stringify(value)));

@@ -17,8 +17,8 @@ const sequences = fc.array(
 );
 
 for (const { as, hasSlots } of LAYOUTS) {
-  Deno.test(`any short sequence of operations does what the model does, keys ${as}`, () => {
-    fc.assert(
+  Deno.test(`any short sequence of operations does what the model does, keys ${as}`, async () => {
+    await fc.assert(
       fc.property(sequences, (sequence) => {
         const workload = new Workload(new KeySpace({ hasSlots }), {
           keys: 24,

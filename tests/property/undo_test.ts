@@ -22,8 +22,8 @@ for (const { as, hasSlots } of LAYOUTS) {
     });
   };
 
-  Deno.test(`whatever is done in an undo log, rolling back restores it all, keys ${as}`, () => {
-    fc.assert(
+  Deno.test(`whatever is done in an undo log, rolling back restores it all, keys ${as}`, async () => {
+    await fc.assert(
       fc.property(sequence, sequence, (before, within) => {
         const both = workload();
         for (const operation of before) both.apply(operation);
@@ -38,8 +38,8 @@ for (const { as, hasSlots } of LAYOUTS) {
     );
   });
 
-  Deno.test(`what is committed stays, and the log holds nothing any more, keys ${as}`, () => {
-    fc.assert(
+  Deno.test(`what is committed stays, and the log holds nothing any more, keys ${as}`, async () => {
+    await fc.assert(
       fc.property(sequence, (within) => {
         const both = workload();
         const { call } = both.space;
@@ -57,8 +57,8 @@ for (const { as, hasSlots } of LAYOUTS) {
     );
   });
 
-  Deno.test(`a level inside is rolled back alone, the outer one goes on, keys ${as}`, () => {
-    fc.assert(
+  Deno.test(`a level inside is rolled back alone, the outer one goes on, keys ${as}`, async () => {
+    await fc.assert(
       fc.property(sequence, sequence, sequence, (outer, inner, after) => {
         const both = workload();
         both.begin();

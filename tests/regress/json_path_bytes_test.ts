@@ -136,7 +136,8 @@ async function replayed(semantics, commands) {
     ]),
   );
   const server = await TestServer.start({ save: "", appendonly: "yes" }, files);
-  assert(await server.server.get(Storage).appendOnly.loadAtStart());
+  const isLoaded = await server.server.get(Storage).appendOnly.loadAtStart();
+  assert(isLoaded, server.log.join("\n"));
   assert.doesNotMatch(server.log.join("\n"), /CRITICAL/);
   return server.connect();
 }
@@ -186,4 +187,14 @@ Deno.test("a schema's paths keep their bytes, and only a stored one may be inval
     ask(node, "FT.SEARCH", "i", "*", "RETURN", "1", "$.p\xe2te"),
     NOT_TEXT,
   );
+});
+
+Deno.test("a logged pattern that the engine cannot compile is not taken to match nothing", async () => {
+  const deletion = (depth) => [
+    ["JSON.SET", "j", "$", '["a","b"]'],
+    ["JSON.DEL", "j", `$[?(@=~"${"(".repeat(depth)}a${")".repeat(depth)}")]`],
+  ];
+  const client = await replayed(2, deletion(250));
+  assert.equal(await client.send("JSON.GET j"), '$5\r\n["b"]\r\n');
+  await assert.rejects(replayed(2, deletion(251)), /nests too deeply/);
 });

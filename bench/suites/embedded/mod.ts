@@ -6,10 +6,9 @@ import { type RowFigures, scenario } from "../../runner/rounds.ts";
 import { type Case, ROUNDS, type Run, type Suite } from "../../runner/suite.ts";
 import { ServerProcess } from "../../servers/process.ts";
 
-/** ioredis-mock works with no later ioredis. */
 const PEERS = [
-  "ioredis@5.8.2",
-  "ioredis-mock@8.13.1",
+  "ioredis@6.2.0",
+  "ioredis-mock@9.0.0",
   "@electric-sql/pglite@0.6.4",
 ];
 const CONNECTIONS = 30;

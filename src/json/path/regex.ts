@@ -1,7 +1,11 @@
 /** Regular expressions of filters. */
 
 import { LinkedMap } from "../../base/linked_map.ts";
-import { LinearRegex, parsingSteps } from "../../base/linear_regex.ts";
+import {
+  LinearRegex,
+  nestsTooDeeply,
+  parsingSteps,
+} from "../../base/linear_regex.ts";
 import { CHARACTERS_A_STEP, REGEX_LENGTH_MAX } from "../limits.ts";
 import { JsonLimitError, JsonPathError } from "../problems.ts";
 import type { JsonWork } from "../work.ts";
@@ -107,9 +111,12 @@ function compile(
     : fromIRegexp(pattern);
   work.step(parsingSteps(source ?? pattern));
   if (source === undefined) return null;
-  const expression = LinearRegex.compile(
-    kind === "match" ? `\\A(?:${source})\\z` : source,
-  );
+  const whole = kind === "match" ? `\\A(?:${source})\\z` : source;
+  const expression = LinearRegex.compile(whole);
+  // A log may have such a pattern from an engine without this limit, where it has matched.
+  if (expression === null && work.isReplay && nestsTooDeeply(whole)) {
+    throw new JsonLimitError("ERR regular expression nests too deeply");
+  }
   work.step(expression?.compilingSteps ?? 0);
   return expression;
 }

@@ -2,12 +2,12 @@ import assert from "node:assert/strict";
 import { PriorityQueue } from "../../../src/base/priority_queue.ts";
 import fc from "../../_support/fast_check.ts";
 
-Deno.test("a priority queue yields what a sorted array does", () => {
+Deno.test("a priority queue yields what a sorted array does", async () => {
   const step = fc.tuple(
     fc.constantFrom("push", "push", "pop", "replace"),
     fc.nat(50),
   );
-  fc.assert(fc.property(fc.array(step, { size: "medium" }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { size: "medium" }), (steps) => {
     const queue = new PriorityQueue<number>((one, other) => one < other);
     const sorted: number[] = [];
     for (const [kind, value] of steps) {

@@ -31,8 +31,8 @@ const byteString = fc.uint8Array({ maxLength: 40 }).map((bytes) =>
   fromBytes(bytes)
 );
 
-Deno.test("quoted arguments come back byte for byte", () => {
-  fc.assert(fc.property(fc.array(byteString), (args) => {
+Deno.test("quoted arguments come back byte for byte", async () => {
+  await fc.assert(fc.property(fc.array(byteString), (args) => {
     assert.deepEqual(splitArguments(args.map(quoteArgument).join(" \t")), args);
   }));
 });
@@ -59,8 +59,8 @@ Deno.test("lines split as Redis splits them", () => {
   }
 });
 
-Deno.test("byte strings keep bytes and UTF-8", () => {
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => {
+Deno.test("byte strings keep bytes and UTF-8", async () => {
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => {
     assert.deepEqual(toBytes(fromBytes(bytes)), bytes);
   }));
   assert.equal(fromText("é"), "\xc3\xa9");

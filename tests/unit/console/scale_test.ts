@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { scaleOf } from "../../../console/charts/scale.ts";
 
 const labelsOf = (...values: number[]): string =>
@@ -21,10 +21,10 @@ Deno.test("a constant lies between ticks, and what is not finite is ignored", ()
   assert.equal(labelsOf(NaN), "-1 0 1");
 });
 
-Deno.test("any values lie within a few ticks with distinct labels", () => {
+Deno.test("any values lie within a few ticks with distinct labels", async () => {
   const value = fc.double({ min: -1e300, max: 1e300, noNaN: true });
   const neighbors = value.map((each) => [each, each * (1 + 2 ** -52)]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(fc.array(value, { minLength: 1 }), neighbors),
       (values) => {

@@ -20,13 +20,13 @@ function checkFrom(backlog: ReplicationBacklog, from: number): void {
   assert.equal(backlog.read(backlog.end).length, 0);
 }
 
-Deno.test("readers find every byte from where they are, however the rest is trimmed", () => {
+Deno.test("readers find every byte from where they are, however the rest is trimmed", async () => {
   const step = fc.record({
     length: fc.integer({ min: 0, max: 40_000 }),
     reader: fc.integer({ min: 0, max: 2 }),
     moves: fc.double({ min: 0, max: 1, noNaN: true }),
   });
-  fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
+  await fc.assert(fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
     const backlog = new ReplicationBacklog(1000, 50_000);
     const readers = [0, 1, 2].map(() => ({ neededOffset: 1000 }));
     for (const reader of readers) backlog.join(reader);

@@ -1,7 +1,7 @@
 /** The parser of REST requests and the decoder of replies, on generated input. */
 
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fromBytes, fromText } from "../../../src/base/byte_string.ts";
 import {
   parseBatch,
@@ -17,7 +17,7 @@ const check = (property) =>
 const bytesOf = (text) => new TextEncoder().encode(text);
 const text = fc.string({ unit: "binary" });
 
-Deno.test("any request is refused, or is a list of commands", () => {
+Deno.test("any request is refused, or is a list of commands", async () => {
   const pieces = "/ ? & = % %2f %FF + _token pipeline multi-exec get".split(
     " ",
   );
@@ -25,7 +25,7 @@ Deno.test("any request is refused, or is a list of commands", () => {
     `/${all.join("")}`
   );
   const bodies = fc.oneof(fc.uint8Array(), fc.json().map(bytesOf));
-  check(fc.property(targets, bodies, (target, body) => {
+  await check(fc.property(targets, bodies, (target, body) => {
     try {
       const { commands } = parseBatch(parseTarget(target), body);
       assert.ok(
@@ -37,10 +37,10 @@ Deno.test("any request is refused, or is a list of commands", () => {
   }));
 });
 
-Deno.test("the path carries any bytes, and JSON any text", () => {
+Deno.test("the path carries any bytes, and JSON any text", async () => {
   const escape = (bytes) => bytes.toHex().replace(/../g, "%$&");
   const words = fc.array(fc.uint8Array({ minLength: 1 }), { minLength: 2 });
-  check(
+  await check(
     fc.property(words, fc.array(text, { minLength: 1 }), (binary, texts) => {
       const target = parseTarget(`/${binary.map(escape).join("/")}`);
       assert.deepEqual(parseBatch(target, bytesOf("")).commands, [
@@ -55,7 +55,7 @@ Deno.test("the path carries any bytes, and JSON any text", () => {
   );
 });
 
-Deno.test("a reply becomes the JSON of its value", () => {
+Deno.test("a reply becomes the JSON of its value", async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       text,
@@ -71,7 +71,7 @@ Deno.test("a reply becomes the JSON of its value", () => {
     if (typeof one === "string") return `$${bytesOf(one).length}\r\n${one}\r\n`;
     return one === null ? "$-1\r\n" : `:${one}\r\n`;
   };
-  check(fc.property(value, (result) => {
+  await check(fc.property(value, (result) => {
     assert.equal(
       [...replyJson(() => bytesOf(respOf(result)), false, true)].join(""),
       JSON.stringify({ result }),

@@ -76,21 +76,23 @@ const corrupt = fc.tuple(
   }, fromBytes(encoded(all))))
 );
 
-Deno.test("every grammar reads what the encoder writes, in whatever pieces it arrives", () => {
-  fc.assert(fc.property(grammar, commands, pieces, (grammar, all, pieces) => {
-    const bytes = encoded(all);
-    assert.deepEqual(read(new TextReader(grammar), bytes, pieces), {
-      commands: all,
-      takenBytes: bytes.length,
-    });
-    const shared = all.flatMap((words) => commandPieces(words.map(toBytes)));
-    assert.deepEqual(concatenated(shared), bytes);
-  }));
+Deno.test("every grammar reads what the encoder writes, in whatever pieces it arrives", async () => {
+  await fc.assert(
+    fc.property(grammar, commands, pieces, (grammar, all, pieces) => {
+      const bytes = encoded(all);
+      assert.deepEqual(read(new TextReader(grammar), bytes, pieces), {
+        commands: all,
+        takenBytes: bytes.length,
+      });
+      const shared = all.flatMap((words) => commandPieces(words.map(toBytes)));
+      assert.deepEqual(concatenated(shared), bytes);
+    }),
+  );
 });
 
-Deno.test("the outcome for corrupt input does not depend on its pieces", () => {
+Deno.test("the outcome for corrupt input does not depend on its pieces", async () => {
   const bytesMax = fc.constantFrom(20, 60, 100_000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       grammar,
       bytesMax,
@@ -106,8 +108,8 @@ Deno.test("the outcome for corrupt input does not depend on its pieces", () => {
   );
 });
 
-Deno.test("canonical commands are exactly those that the encoder writes", () => {
-  fc.assert(
+Deno.test("canonical commands are exactly those that the encoder writes", async () => {
+  await fc.assert(
     fc.property(corrupt, (bytes) => {
       const found = commandsOf(bytes);
       if (found) assert.deepEqual(concatenated(found.map(frameOf)), bytes);
@@ -116,16 +118,18 @@ Deno.test("canonical commands are exactly those that the encoder writes", () => 
   );
 });
 
-Deno.test("an incomplete command never asks for more bytes than it has", () => {
-  fc.assert(fc.property(grammar, word, word, (grammar, name, argument) => {
-    const bytes = frameOf([name, argument]);
-    const parser = new CommandParser(grammar);
-    for (let end = 0; end < bytes.length; end++) {
-      assert.equal(parser.parse(bytes, 0, end), false);
-      assert.equal(parser.problem, "incomplete");
-      assert.ok(end < parser.end && parser.end <= bytes.length);
-    }
-  }));
+Deno.test("an incomplete command never asks for more bytes than it has", async () => {
+  await fc.assert(
+    fc.property(grammar, word, word, (grammar, name, argument) => {
+      const bytes = frameOf([name, argument]);
+      const parser = new CommandParser(grammar);
+      for (let end = 0; end < bytes.length; end++) {
+        assert.equal(parser.parse(bytes, 0, end), false);
+        assert.equal(parser.problem, "incomplete");
+        assert.ok(end < parser.end && parser.end <= bytes.length);
+      }
+    }),
+  );
 });
 
 Deno.test("each grammar has its own limits", () => {

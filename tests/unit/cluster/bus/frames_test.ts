@@ -47,7 +47,7 @@ function joined(pieces: readonly Uint8Array[]): Uint8Array {
 
 const pieces = fc.array(fc.integer({ min: 1, max: 100_000 }), { minLength: 1 });
 
-Deno.test("messages are read as they were written, in whatever pieces they come", () => {
+Deno.test("messages are read as they were written, in whatever pieces they come", async () => {
   const part = fc.oneof(
     { weight: 20, arbitrary: fc.uint8Array({ maxLength: 40 }) },
     fc.integer({ min: 0, max: 100_000 }).map((length) =>
@@ -55,7 +55,7 @@ Deno.test("messages are read as they were written, in whatever pieces they come"
     ),
   );
   const frame = fc.array(part, { minLength: 1, maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame), pieces, (frames, pieces) => {
       const bytes = frames.map((parts) => frameOf(parts));
       assert.deepEqual(
@@ -100,12 +100,12 @@ Deno.test("a message that is too long is refused before it has come", () => {
   assert.equal(read(new FrameReader(101), toBytes(whole), [7]).length, 1);
 });
 
-Deno.test("whatever comes, it is read or refused, within the room for a message", () => {
+Deno.test("whatever comes, it is read or refused, within the room for a message", async () => {
   const word = fc.constantFrom(
     ...["*", "$", "\r\n", "1", "2", "0", "16", "17", "-", "PING", "\0", "99"],
     ...["*2\r\n$1\r\na\r\n", "$3\r\nabc\r\n", "*1\r\n$600\r\n"],
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word), pieces, (words, pieces) => {
       const reader = new FrameReader(512);
       try {

@@ -66,9 +66,9 @@ function ends(text: string, pieces: readonly number[]): number[] {
   return found;
 }
 
-Deno.test("replies end where they end, in whatever pieces they come", () => {
+Deno.test("replies end where they end, in whatever pieces they come", async () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 200 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(reply, { minLength: 1 }),
       pieces,
@@ -82,10 +82,10 @@ Deno.test("replies end where they end, in whatever pieces they come", () => {
   );
 });
 
-Deno.test("a client's decoder finds the same ends", () => {
+Deno.test("a client's decoder finds the same ends", async () => {
   // It takes an attribute for a value of its own.
   const plain = reply.filter((text) => !text.includes("|"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(plain, { minLength: 1, maxLength: 5 }), (replies) => {
       const text = replies.join("");
       const decoder = new RespDecoder();

@@ -33,13 +33,13 @@ Deno.test("--multi-raft takes a value or none, anywhere on the command line", ()
   assert.equal(configOf("--multi-raft no --port 1").clusterEnabled, false);
 });
 
-Deno.test("wrong peers are refused with an example", () => {
+Deno.test("wrong peers are refused with an example", async () => {
   for (const list of ["n2", "n2:0", "n2:65536", "n2:1,", "::1:2", "a/b:1"]) {
     assert.throws(() => configOf(`--multi-raft --peers ${list}`), /such as n2/);
   }
   assert.throws(() => configOf("--peers n2:1"), /needs --multi-raft/);
   const part = fc.constantFrom(..."n.:,[]19 \n", "::1", "16379");
-  fc.assert(fc.property(fc.array(part), (parts) => {
+  await fc.assert(fc.property(fc.array(part), (parts) => {
     for (const { text, host, port } of parsePeers(parts.join("")) ?? []) {
       assert(host !== "" && port >= 1 && port <= 65535 && !/[\s,]/.test(text));
     }

@@ -28,7 +28,7 @@ import {
 const LAST = SLOT_COUNT - 1;
 const three = clusterOf([0, 5460], [5461, 10922], [10923, LAST]);
 
-Deno.test("a document is read as it was written, whatever clients have asked for", () => {
+Deno.test("a document is read as it was written, whatever clients have asked for", async () => {
   const slot = fc.integer({ min: 0, max: LAST });
   const node = fc.integer({ min: 1, max: 4 }).map(nodeId);
   const request = fc.oneof(
@@ -55,7 +55,7 @@ Deno.test("a document is read as it was written, whatever clients have asked for
     fc.constant({ kind: "bump epoch" as const }),
   );
   const step = fc.tuple(fc.integer({ min: 1, max: 3 }), request);
-  fc.assert(fc.property(fc.array(step), (steps) => {
+  await fc.assert(fc.property(fc.array(step), (steps) => {
     let document = three;
     let read = three;
     for (const [index, each] of steps) {

@@ -23,8 +23,8 @@ Deno.test("text is shown as it is, anything else with escapes", () => {
 /** The text of an HTML field after somebody has typed there. */
 const typedIn = (text: string) => text.replace(/\r\n?/g, "\n");
 
-Deno.test("any bytes that are shown in a field and read again are the same", () => {
-  fc.assert(fc.property(
+Deno.test("any bytes that are shown in a field and read again are the same", async () => {
+  await fc.assert(fc.property(
     fc.oneof(
       fc.uint8Array(),
       fc.array(fc.constantFrom("x", "4", "\\", "é", "\u202e", "\ufeff", "🔑"))

@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { indentJson } from "../../../../console/keys/json_text.ts";
 
 Deno.test("indenting JSON keeps numbers, escapes, and the order and repetition of names", () => {
@@ -21,8 +21,8 @@ Deno.test("indenting JSON keeps numbers, escapes, and the order and repetition o
   );
 });
 
-Deno.test("JSON is indented as JSON.stringify does it", () => {
-  fc.assert(
+Deno.test("JSON is indented as JSON.stringify does it", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue({ maxDepth: 4 })), (value) => {
       const indented = JSON.stringify(value, null, 2);
       assert.equal(indentJson(JSON.stringify(value)), indented);

@@ -95,11 +95,11 @@ Deno.test("a folder's memory is reckoned from the keys that have been measured",
   });
 });
 
-Deno.test("whatever is open and sorted, all keys of open folders are there once", () => {
+Deno.test("whatever is open and sorted, all keys of open folders are there once", async () => {
   const name = fc.array(fc.constantFrom("a", "b", ":", "\xff"), {
     maxLength: 6,
   }).map((letters) => letters.join(""));
-  fc.assert(fc.property(
+  await fc.assert(fc.property(
     fc.array(fc.array(name, { maxLength: 8 }), { maxLength: 8 }),
     fc.constantFrom("name" as const, "count" as const, "size" as const),
     (slices, by) => {

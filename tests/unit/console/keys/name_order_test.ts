@@ -11,8 +11,8 @@ const name = fc.oneof(
     .map((end) => [...new TextEncoder().encode("prefix:"), ...end]),
 ).map((bytes) => new Uint8Array(bytes));
 
-Deno.test("names are in the order of their bytes, however many come at a time, each once", () => {
-  fc.assert(fc.property(
+Deno.test("names are in the order of their bytes, however many come at a time, each once", async () => {
+  await fc.assert(fc.property(
     fc.array(fc.array(name, { maxLength: 120, size: "max" }), { maxLength: 4 }),
     fc.boolean(),
     (slices, looksBetween) => {

@@ -193,7 +193,7 @@ Deno.test("memory is limited for one query and for all, but a top-k sort holds l
   assert.throws(hold, /Queries and cursors together/);
 });
 
-Deno.test("a pipeline gives the same rows on shards as on one node", () => {
+Deno.test("a pipeline gives the same rows on shards as on one node", async () => {
   const document = fc.record({
     g: fc.constantFrom("a", "b,a", '\xff\n"', undefined),
     n: fc.constantFrom(-2, 0, 1, 3, 8, Infinity, undefined),
@@ -216,7 +216,7 @@ Deno.test("a pipeline gives the same rows on shards as on one node", () => {
     "SORTBY 1 @n MAX 6 GROUPBY 2 @g @n REDUCE COUNT 0",
     "LIMIT 3 4 LOAD 2 g n",
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(document, { maxLength: 40, size: "max" }),
       fc.nat(40),
@@ -237,7 +237,7 @@ Deno.test("a pipeline gives the same rows on shards as on one node", () => {
   );
 });
 
-Deno.test("any arguments are run or refused with a SearchError", () => {
+Deno.test("any arguments are run or refused with a SearchError", async () => {
   const word = fc.constantFrom(
     ..."LOAD GROUPBY REDUCE SORTBY MAX LIMIT APPLY FILTER AS BY DESC * 0 1 2 -1 @g @n"
       .split(" "),
@@ -252,7 +252,7 @@ Deno.test("any arguments are run or refused with a SearchError", () => {
       `GROUPBY 0 REDUCE ${text} AS g`
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 5 }), (words) => {
       try {
         run(words.join(" "), DOCUMENTS);

@@ -173,10 +173,10 @@ Deno.test("nesting, length and the size of results are limited", () => {
   );
 });
 
-Deno.test("contains counts as a comparison at every position does", () => {
+Deno.test("contains counts as a comparison at every position does", async () => {
   const text = (maxLength: number) =>
     fc.string({ unit: fc.constantFrom("a", "b"), maxLength });
-  fc.assert(
+  await fc.assert(
     fc.property(text(30), text(5), (a, b) => {
       const starts = [...`${a}.`].filter((_, at) => a.startsWith(b, at));
       assert.equal(evaluate("contains(@a, @b)", { a, b }), starts.length);
@@ -185,7 +185,7 @@ Deno.test("contains counts as a comparison at every position does", () => {
   );
 });
 
-Deno.test("any text is evaluated or refused with a SearchError", () => {
+Deno.test("any text is evaluated or refused with a SearchError", async () => {
   const { expression } = fc.letrec<{ expression: string }>((tie) => ({
     expression: fc.oneof(
       fc.constantFrom(
@@ -209,7 +209,7 @@ Deno.test("any text is evaluated or refused with a SearchError", () => {
   const bytes = fc.uint8Array({ maxLength: 4 }).map((codes) =>
     String.fromCharCode(...codes)
   );
-  fc.assert(
+  await fc.assert(
     fc.property(expression, fc.nat(40), bytes, (valid, at, noise) => {
       for (
         const text of [valid, valid.slice(0, at) + noise + valid.slice(at + 1)]

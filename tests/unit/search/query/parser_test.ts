@@ -328,7 +328,7 @@ Deno.test("queries beyond the limits are refused, and long flat ones are not", (
   assert.equal(parseQuery("a\\-".repeat(1_398_000), OPTIONS).root.kind, "term");
 });
 
-Deno.test("any sequence of tokens and bytes is parsed or refused", () => {
+Deno.test("any sequence of tokens and bytes is parsed or refused", async () => {
   const piece = fc.oneof(
     {
       weight: 1,
@@ -345,7 +345,7 @@ Deno.test("any sequence of tokens and bytes is parsed or refused", () => {
     },
   );
   let parsedCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(piece, { maxLength: 9 }), {
         minLength: 30,
