@@ -38,6 +38,7 @@ export const REPLICATION: Subsystem = {
   unreadiness(server): string | undefined {
     const { master } = server.get(Replication);
     if (master === undefined || master.state === "connected") return undefined;
+    if (master.refusal) return "the master has lost this replica's data";
     // A node that cannot read its cluster's state has no master for that reason.
     return server.cluster?.health.formatProblem ??
       "the link to the master is down";
@@ -48,8 +49,8 @@ export const REPLICATION: Subsystem = {
     addRules(server, replication);
   },
   load(server): Promise<boolean> {
-    const { appendOnly, loadedPosition } = server.get(Storage);
-    server.get(Replication).start(loadedPosition);
+    const { appendOnly } = server.get(Storage);
+    server.get(Replication).start(appendOnly.loadedPosition);
     // A log that was made from other files does not have the position yet.
     if (server.state.followsMaster) appendOnly.syncPosition();
     return Promise.resolve(true);

@@ -9,6 +9,7 @@ import {
   caughtUp,
   contentsOf,
   infoField,
+  until,
 } from "../_support/contents.ts";
 import {
   type LatestServer,
@@ -224,6 +225,52 @@ for (const channel of ["yes", "no"]) {
         await reader.call("ARLEN", "array"),
         await writer.call("ARLEN", "array"),
       );
+    },
+  );
+}
+
+for (const kind of ["redis", "valkey"] as const) {
+  latestTest(
+    kind,
+    `a replica follows a ${kind} whose ID has changed, unless most keys are gone too`,
+    async () => {
+      await using master = await startLatest(kind, OPTIONS);
+      await using replica = await startServer({
+        options: ["--appendonly", "yes"],
+      });
+      using writer = await master.connect();
+      using reader = await replica.connect();
+      const changeId = (...command: string[]) =>
+        writer.pipeline([
+          ["MULTI"],
+          ["CLIENT", "KILL", "TYPE", "replica"],
+          ["DEBUG", "CHANGE-REPL-ID"],
+          command,
+          ["EXEC"],
+        ]);
+      // The header has fields before the counts of keys, and this one is compressed.
+      await writer.call(
+        "FUNCTION",
+        "LOAD",
+        `#!lua name=f\nredis.register_function('f', function() end) --${
+          "x".repeat(100)
+        }`,
+      );
+      await writer.call("MSET", "a", 1, "b", 2, "c", 3);
+      await replicate(master, replica);
+      await changeId("DEL", "a");
+      await until(
+        "the replica has synced",
+        async () => await reader.call("DBSIZE").catch(() => 0) === 2,
+      );
+      await caughtUp(writer, reader);
+      await changeId("FLUSHALL");
+      await until(
+        "the replica refuses",
+        async () =>
+          await infoField(reader, "aikv_sync_refused") === "master_lacks_keys",
+      );
+      assert.equal(await reader.call("DBSIZE"), 2);
     },
   );
 }

@@ -19,6 +19,17 @@ const copiesOf = async (server: SimulatedServer) =>
 const filesOf = ({ files }: SimulatedServer) =>
   [...files.contents.keys()].filter((path) => path.startsWith("rollback/"));
 
+/** Has a replica follow a master that it may refuse. */
+async function orderSync(world: World, master, replica) {
+  await world.until(
+    "the replica has reached its master",
+    async () =>
+      /aikv_sync_refused|link_status:up/.test(await replica.call("INFO")),
+  );
+  await replica.call("REPLICAOF", master.host, master.port);
+  await inSync(world, master, replica);
+}
+
 /** A master without persistence and with 50 keys, and its replica. */
 async function prepare(world: World, settings: string) {
   const { master, replica } = await startPair(
@@ -34,7 +45,7 @@ async function prepare(world: World, settings: string) {
   const restartEmpty = async () => {
     master.kill();
     await master.start();
-    await inSync(world, master, replica);
+    await orderSync(world, master, replica);
     assert.equal(await replica.call("DBSIZE"), 0);
   };
   const fallBehind = async () => {
@@ -259,12 +270,14 @@ for (const [engine, settings] of Object.entries(ENGINES)) {
       await simulate(async (world) => {
         const { master, replica, digest } = await prepare(world, settings);
         master.kill();
-        replica.cutPowerAfter(operations);
         await master.start();
+        await world.run(1500);
+        await replica.call("REPLICAOF", master.host, master.port);
+        replica.cutPowerAfter(operations);
         await world.run(2500);
         replica.cutPower();
         await replica.start();
-        await inSync(world, master, replica);
+        await orderSync(world, master, replica);
         assert.equal(await open(world, replica), digest);
         assert.equal(
           replica.files.readDirectory("rollback").length,

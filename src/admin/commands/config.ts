@@ -1,5 +1,6 @@
 /** Reading and changing the configuration. */
 
+import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { helpHandler } from "../../framework/help.ts";
@@ -11,6 +12,7 @@ import {
 } from "../../framework/spec.ts";
 import { sensitiveValues } from "../../framework/secrets.ts";
 import { Storage } from "../../persistence/node/storage.ts";
+import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { replyWhenShared } from "../../framework/shared_settings.ts";
 
 const configGet: CommandSpec = {
@@ -125,7 +127,27 @@ function configSetHandler(call: Call): void {
   const { settling } = config;
   if (settling !== undefined) call.client.port.holdReplies(settling);
   if (problem !== null) return call.reply.error(problem);
-  replyWhenShared(call, { options: pairs.map(([name]) => name) });
+  const options = pairs.map(([name]) => name);
+  const isAboutLog = options.some((name) => lowerCase(name) === "appendonly");
+  replyWhenShared(call, { options }, isAboutLog ? replyWhenLogged : undefined);
+}
+
+/** `OK` promises that the log protects all data, which it does only once it has a base. */
+function replyWhenLogged(call: Call): void {
+  const { client, reply } = call;
+  const logged = call.services.get(Storage).whenLogged();
+  if (logged === undefined) return reply.ok();
+  if (call.canBlock && !client.closesAfterCommand) {
+    return UnfinishedCommand.replyAfter(call, async () => {
+      const problem = await logged;
+      return ({ reply }) => problem ? reply.error(problem) : reply.ok();
+    });
+  }
+  // The reply of a transaction cannot be changed later, so a failure withholds it.
+  client.port.holdReplies(logged.then((problem) => {
+    if (problem !== undefined) client.port.close();
+  }));
+  reply.ok();
 }
 
 function configResetstatHandler(call: Call): void {

@@ -106,6 +106,12 @@ export function parsePositionLine(
     : { id, offset: Number(offset), db: Number(db) };
 }
 
+/** The ID in a position line that has one; undefined for any other annotation. */
+export function historyIdIn(line: string): string | undefined {
+  // Each write has two annotations, and nearly all are too short for an ID.
+  return line.length > 40 ? parsePositionLine(line, undefined)?.id : undefined;
+}
+
 /** The files of a log that precede one of them. */
 export interface Predecessors {
   /** The sequence number of the first, which every rewrite raises. */

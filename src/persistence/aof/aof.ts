@@ -277,33 +277,30 @@ export class Aof {
   #begin(): boolean {
     const { log, isSnapshotBusy, isInTransaction } = this.#parts;
     this.#target = "temporary";
-    if (isSnapshotBusy()) {
-      this.#isScheduled = true;
+    if (isSnapshotBusy() || isInTransaction()) {
+      // The failures of an earlier log neither delay this one nor count against it.
+      this.#isScheduled = this.#isLastRewriteOk = true;
+      this.#limit.failures = 0;
       log.warning(
-        "AOF background was scheduled: the first rewrite waits for the running snapshot.",
+        `AOF background was scheduled: the first rewrite waits for the ${
+          isSnapshotBusy() ? "running snapshot" : "end of the transaction"
+        }.`,
       );
-    } else if (isInTransaction()) {
-      this.#isScheduled = true;
-      log.warning(
-        "AOF background was scheduled: the first rewrite waits for the end of the transaction.",
-      );
-    } else {
-      if (this.#rewrite !== undefined) {
-        // It does not gather what changes meanwhile.
-        log.warning(
-          "Restarting the running AOF rewrite, because appendonly was turned on.",
-        );
-        this.#abortRewrite();
-      }
-      if (!this.#startRewrite()) {
-        this.#target = "nowhere";
-        log.warning(
-          "Cannot turn on appendonly: its first rewrite did not start, for the reason logged above.",
-        );
-        return false;
-      }
+      return true;
     }
-    return true;
+    if (this.#rewrite !== undefined) {
+      // It does not gather what changes meanwhile.
+      log.warning(
+        "Restarting the running AOF rewrite, because appendonly was turned on.",
+      );
+      this.#abortRewrite();
+    }
+    if (this.#startRewrite()) return true;
+    this.#target = "nowhere";
+    log.warning(
+      "Cannot turn on appendonly: its first rewrite did not start, for the reason logged above.",
+    );
+    return false;
   }
 
   /** `CONFIG SET appendonly no` */

@@ -6,6 +6,7 @@
 import type { Client } from "../../framework/client.ts";
 import { LOG } from "../../framework/context.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import { historyIdIn } from "../aof/annotation.ts";
 import type { Annotator } from "../aof/position_notes.ts";
 import type { Server } from "../../server/server.ts";
 import {
@@ -66,6 +67,8 @@ export class AppendOnly implements CheckpointLog {
   readonly #hasStore: boolean;
   /** An append-only file that is loaded but not written to: it is off, or an LSM store imports it. */
   #other: AofDirectory | undefined = undefined;
+  /** The last replication ID that the loaded log names. */
+  #loggedId: string | undefined = undefined;
 
   constructor(
     server: Server,
@@ -211,6 +214,11 @@ export class AppendOnly implements CheckpointLog {
   get #basePosition(): ReplicationPosition | undefined {
     return this.#loading.loadedPosition ??
       this.#storage.engine?.keys.storedPosition;
+  }
+
+  /** The history that the loaded data come from, even if their position in it is unknown. */
+  get loadedHistoryId(): string | undefined {
+    return this.#loggedId ?? this.#basePosition?.id;
   }
 
   /** `notePosition`, and waits for the disk. Returns whether that has the position. */
@@ -614,6 +622,7 @@ export class AppendOnly implements CheckpointLog {
       onAnnotation: (line) => {
         provenance.readAnnotation(line);
         this.annotator?.read(line);
+        this.#loggedId = historyIdIn(line) ?? this.#loggedId;
         followProvenance();
         const state = stateLines.read(line);
         if (state !== undefined) this.#server.observers.restore(state, 0);

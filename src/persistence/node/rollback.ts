@@ -52,9 +52,8 @@ export class Rollback {
 
   /** A server without persistence writes no copies either. */
   get isEnabled(): boolean {
-    const { appendOnly, options } = this.#storage;
-    return options.rollbackMaxSize > 0 &&
-      (appendOnly.control.isWanted || this.#snapshots.saving.hasSavePoints);
+    const { isPersistent, options } = this.#storage;
+    return options.rollbackMaxSize > 0 && isPersistent;
   }
 
   /** Whether a failed sync has left the data only in the memory engine's files. */

@@ -2,7 +2,7 @@
 
 import { FileError } from "../../base/file_error.ts";
 import type { Server } from "../../server/server.ts";
-import { AofError, removeAbandoned, type ReplicationPosition } from "../mod.ts";
+import { AofError, removeAbandoned } from "../mod.ts";
 import { AppendOnly } from "./append_only.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import { importAtStart } from "./lsm_start.ts";
@@ -23,8 +23,6 @@ export class Storage extends StorageState<LsmEngine> {
   readonly snapshots: ServerPersistence;
   readonly appendOnly: AppendOnly;
   readonly rollback: Rollback;
-  /** Where replication stood with the data that was loaded at the start, if the files say so. */
-  loadedPosition: ReplicationPosition | undefined = undefined;
   /** Called before a server without a log loads its RDB file. */
   beforeSnapshotLoad: () => void = () => {};
   #onReviewed: (() => void)[] = [];
@@ -44,11 +42,17 @@ export class Storage extends StorageState<LsmEngine> {
       this.appendOnly.writeRefusal();
   }
 
+  /** Whether the options ask for the data to be kept on disk. */
+  get isPersistent(): boolean {
+    return this.appendOnly.control.isWanted ||
+      this.snapshots.saving.hasSavePoints;
+  }
+
   /** Whether a write now would be less durable than the options promise. */
   get defersWrites(): boolean {
     const { state } = this.watermark;
     if (this.#server.state.followsMaster) return false;
-    // The other policies promise nothing until a log that is being turned on is complete.
+    // Under the other policies, the promise begins with the reply to `CONFIG SET`.
     const isPromised = this.options.appendfsync === "always" ||
       this.appendOnly.control.hasGap;
     return state === "stale" || state === "incomplete" && isPromised;
@@ -86,6 +90,25 @@ export class Storage extends StorageState<LsmEngine> {
     return this.watermark.state === "current";
   }
 
+  /**
+   * Resolves when a log that is being turned on protects the data, or to the error that says
+   * why it does not. Undefined if there is nothing to wait for.
+   */
+  whenLogged(): Promise<string | undefined> | undefined {
+    const { appendOnly: { control }, options, watermark } = this;
+    // Tests set that option to act while the rewrite is held open.
+    if (!watermark.needsBase || options.rdbKeySaveDelay !== 0) return undefined;
+    return this.awaitBase().then(() => {
+      if (!control.isWanted) {
+        return "ERR appendonly was turned off before the AOF was written";
+      }
+      // A full sync that has begun meanwhile admits no write before the log has a base.
+      return watermark.needsBase || watermark.state === "lost"
+        ? "ERR appendonly is set, but the AOF cannot be written and protects nothing yet. Check server logs."
+        : undefined;
+    });
+  }
+
   /** Loads the newest data that there is. False if that fails, and the log says why. */
   async load(): Promise<boolean> {
     const server = this.#server;
@@ -102,7 +125,6 @@ export class Storage extends StorageState<LsmEngine> {
       } else if (!(error instanceof AofError)) throw error;
       return false;
     }
-    this.loadedPosition = this.appendOnly.loadedPosition;
     this.appendOnly.control.followOption();
     return true;
   }

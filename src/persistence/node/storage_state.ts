@@ -45,6 +45,7 @@ const NO_CATALOG: CatalogKeeper = {
 /** The base of `Storage`. `Engine` is a parameter only because the engine imports this file. */
 export abstract class StorageState<Engine = unknown> {
   abstract readonly appendOnly: CheckpointLog;
+  abstract readonly isPersistent: boolean;
   abstract readonly snapshots: { readonly writer: { saveParts(): SaveParts } };
   readonly watermark: Watermark = new Watermark();
   /** The clients whose writes wait for a base, or for the disk. */

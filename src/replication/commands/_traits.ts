@@ -125,7 +125,10 @@ export function replconfHandler(call: Call): void {
     }
     if (!set(call, i + 1, replication.traitsOf(client))) return;
   }
-  reply.ok();
+  // An order to replace this server's data holds for its replicas too.
+  const isToAikv = replication.traitsOf(client).capabilities.has("aikv");
+  const lineages = isToAikv ? replication.follower.guard.abandoned : [];
+  reply.simple(["OK", ...lineages].join(" "));
 }
 
 /** `ACK offset [FACK offset]` at an argument. */

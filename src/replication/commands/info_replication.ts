@@ -6,8 +6,7 @@ import type { MetricsText } from "../../monitoring/metrics_text.ts";
 import type { MasterFigures } from "../node/figures.ts";
 import { Replication } from "../node/replication.ts";
 import { REPLICATION_OPTIONS } from "../options.ts";
-
-const NO_ID = "0".repeat(40);
+import { NO_ID } from "../protocol/mod.ts";
 
 /** Whole seconds of a time; -1 if there is none. */
 function seconds(ms: number | undefined): number {
@@ -79,6 +78,12 @@ function writeMaster(out: InfoOutput, master: MasterFigures): void {
     out.field("master_link_down_since_seconds", seconds(downMs));
   } else out.field("master_link_up_since_seconds", seconds(history.upMs));
   out.field("total_disconnect_time_sec", seconds(history.totalDownMs));
+  if (master.refusal === undefined) return;
+  out.field("aikv_sync_refused", master.refusal);
+  out.field(
+    "aikv_sync_advice",
+    "REPLICAOF NO ONE keeps this replica's data; REPLICAOF host port discards it",
+  );
 }
 
 function writeReplicas(

@@ -94,7 +94,7 @@ function replicaofHandler(call: Call): void {
   const host = untilNul(call.argText(1));
   if (
     master !== undefined && equalsIgnoringCase(master.host, host) &&
-    master.port === Number(port)
+    master.port === Number(port) && master.refusal === undefined
   ) {
     log.replication.notice(
       "REPLICAOF names the current master, and changes nothing.",

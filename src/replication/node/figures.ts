@@ -24,6 +24,9 @@ export interface StreamFigures {
   } | undefined;
 }
 
+/** Why a master counts as having lost the data of its replica. */
+export type SyncRefusal = "master_started_empty" | "master_lacks_keys";
+
 /** A replica's master, and how the link to it does. Times are in milliseconds. */
 export interface MasterFigures {
   readonly host: string;
@@ -39,6 +42,8 @@ export interface MasterFigures {
   /** Memory of the stream that waits for a snapshot to be taken. */
   readonly held: { readonly bytes: number; readonly peakBytes: number };
   readonly history: LinkHistory;
+  /** Why this replica refuses the master's data, if it does. */
+  readonly refusal: SyncRefusal | undefined;
   /** A full sync under way; bytes are 0 where they are not known. */
   readonly sync: {
     readonly totalBytes: number;

@@ -36,8 +36,8 @@ import {
 } from "../protocol/mod.ts";
 import type { MasterFigures } from "./figures.ts";
 import { MasterStream } from "./master_stream.ts";
-import { RollbackGuard } from "./rollback_guard.ts";
 import { SnapshotIntake } from "./snapshot_intake.ts";
+import { SyncGuard } from "./sync_guard.ts";
 
 /** A place in the history, and the position of its effects. */
 interface Mark {
@@ -52,6 +52,7 @@ const REDIS_WAIT_MS = 60_000;
 export class Follower implements Copy {
   /** Called when a master has become a replica, or a replica a master. */
   onRoleChange: () => void = () => {};
+  readonly guard: SyncGuard;
   readonly #server: Server;
   readonly #watermark: Watermark;
   readonly #repair: RepairState;
@@ -60,7 +61,6 @@ export class Follower implements Copy {
   readonly #replicas: Replicas;
   readonly #masterStream: MasterStream;
   readonly #intake: SnapshotIntake;
-  readonly #guard: RollbackGuard;
   /** In a cluster each attempt is a link of its own. */
   readonly #directedBackoff = new ReconnectBackoff();
   /** The master has been told that a Redis reads the stream behind this server. */
@@ -98,7 +98,7 @@ export class Follower implements Copy {
     this.#log = log;
     this.#stream = stream;
     this.#replicas = replicas;
-    this.#guard = new RollbackGuard(server, stream);
+    this.guard = new SyncGuard(server, stream);
     this.#intake = new SnapshotIntake(server, log);
     this.#masterStream = new MasterStream(server, stream, replicas);
     this.#masterStream.onBroken = (reason) => {
@@ -134,6 +134,7 @@ export class Follower implements Copy {
       downMs: link.downMs,
       held: link.held,
       history: link.history,
+      refusal: this.guard.refusal,
       sync: link.state !== "sync" ? undefined : {
         totalBytes: transfer?.totalBytes ?? 0,
         readBytes: transfer?.readBytes ?? 0,
@@ -161,6 +162,7 @@ export class Follower implements Copy {
     }
     this.#disconnectBlocked(address);
     this.#become(address, { takeover });
+    this.guard.reset(true);
     if (wasMaster) this.onRoleChange();
     this.#server.updateAdmission();
     this.#server.config.assign("replicaof", [host, String(port)]);
@@ -310,6 +312,7 @@ export class Follower implements Copy {
     const server = this.#server;
     link.close();
     this.#link = undefined;
+    this.guard.reset(false);
     server.config.assign("replicaof", ["no", "one"]);
     // A sync may have failed. One that is still loading ends by itself.
     if (!server.state.isLoading) {
@@ -409,23 +412,28 @@ export class Follower implements Copy {
     directed: DirectedCopy | undefined,
   ): Promise<void> {
     const stream = this.#stream;
+    if (directed === undefined) {
+      const link = this.#link!;
+      await this.guard.admit(position, transfer, link.abandonedLineages);
+      if (link.transfer !== transfer) throw new LinkLost("attempt cancelled");
+    }
     const isSameHistory = stream.history.id === position.id;
     const onReplace = () => {
       // Nobody can go on from the old data.
       this.#isWhole = false;
       this.#replicas.disconnectAll();
-      stream.begin();
+      this.guard.beginEmpty();
       stream.close();
     };
     const { isInPlace = false, isBehind } = directed ?? {};
-    const protect = () => this.#guard.protect(position, isBehind);
+    const protect = () => this.guard.protect(position, isBehind);
     const options = { isSameHistory, isInPlace, protect, onReplace };
     const taking = this.#intake.take(transfer, options);
     this.#server.trace.follow("full sync", taking);
     this.#db = await taking.finally(() =>
       this.#server.stats.replicationInputBytes += transfer.readBytes
     );
-    this.#guard.noteReplaced(position);
+    this.guard.noteReplaced(position);
     // Somebody may have chosen another master, or none, at the very end.
     if (this.#intake.isGivenUp) throw new LinkLost("attempt cancelled");
     stream.history.replace(position.id);
@@ -455,6 +463,7 @@ export class Follower implements Copy {
       // They are to learn the new name, and can go on at once.
       this.#replicas.disconnectAll();
     }
+    this.guard.reset(false);
     // After a promotion the others can be served from it.
     stream.open();
     const { remoteAddress, localAddress, isUnix } = socket;

@@ -483,6 +483,7 @@ export class Replication implements Replicator {
   /** The data are loaded, and stood there when they were saved, if that is known. */
   start(position: ReplicationPosition | undefined): void {
     const stream = this.output;
+    this.follower.guard.start();
     // Some versions of Redis write -1 where the position is not to be trusted.
     if (position === undefined || position.db < 0) {
       if (this.master === undefined) stream.close();

@@ -7,6 +7,12 @@
  * Redis remembers one history before its own (`replid2`); here all are remembered,
  * up to a bound, so that several promotions in a row need no full resync
  * (`shared` rule: same history and offset mean the same data).
+ *
+ * The second half of an ID is its lineage. Every later history of the same data keeps
+ * it, also where nobody can resume from the earlier one, so it needs no storage and no
+ * message of its own. Redis, Valkey and AiKv before 0.7.0 draw all 40 digits anew.
+ *
+ *   20 digits: this history | 12: the lineage | 8: a mark, or more of the lineage
  */
 
 import { assert } from "../../base/assert.ts";
@@ -17,6 +23,35 @@ const PAST_MAX = 64;
 /** The id that INFO shows where there is no earlier history. */
 export const NO_ID = "0".repeat(40);
 
+const LINEAGE_START = 20;
+const MARK_START = 32;
+
+/** The ends of the lineages that began without data, by whether that server persisted any. */
+const MARKS = { persistent: "e0e0d15c", volatile: "e0e0cac4" } as const;
+
+/** The kind of server on which a lineage began without data. */
+export type EmptyStart = keyof typeof MARKS;
+
+export function lineageOf(id: string): string {
+  return id.slice(LINEAGE_START);
+}
+
+/** A random ID, moved into the lineage of another. */
+export function relatedId(randomId: string, relative: string): string {
+  return randomId.slice(0, LINEAGE_START) + lineageOf(relative);
+}
+
+/** A random ID, marked as the first of a lineage that begins without data. */
+export function emptyStartId(randomId: string, start: EmptyStart): string {
+  return randomId.slice(0, MARK_START) + MARKS[start];
+}
+
+/** Undefined if the lineage began with data of unknown origin, or in another program. */
+export function emptyStartOf(id: string): EmptyStart | undefined {
+  if (id.endsWith(MARKS.persistent)) return "persistent";
+  return id.endsWith(MARKS.volatile) ? "volatile" : undefined;
+}
+
 /** An earlier history, and how much of it the present data begin with. */
 export interface PastHistory {
   readonly id: string;
@@ -24,7 +59,7 @@ export interface PastHistory {
   readonly endOffset: number;
 }
 
-/** See the top of the file. */
+/** The history that a server's data belong to, and the earlier ones that it continues. */
 export class History {
   #id: string;
   /** The latest one first. */

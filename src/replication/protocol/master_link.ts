@@ -216,6 +216,11 @@ export class MasterLink {
     return this.#transfer;
   }
 
+  /** See {@linkcode MasterSession.abandonedLineages}. */
+  get abandonedLineages(): readonly string[] {
+    return this.#session?.abandonedLineages ?? [];
+  }
+
   /** Memory of the stream that waits for a snapshot to be taken, now and at most. */
   get held(): { readonly bytes: number; readonly peakBytes: number } {
     const { heldBytes = 0, peakBytes = 0 } = this.#held ?? {};

@@ -63,6 +63,8 @@ const CONTINUE = /^\+CONTINUE(?: ([^ ]{40}))?/;
 export class MasterSession {
   readonly stream: Stream;
   readonly input: LinkInput;
+  /** The lineages that the master was ordered to give up, as it says in the handshake. */
+  abandonedLineages: readonly string[] = [];
   readonly #log: Log;
   #isClosed = false;
   /** The commands that are not being sent yet. */
@@ -141,7 +143,7 @@ export class MasterSession {
     await this.#hearLogin(self);
     await this.#hear("listening-port");
     if (address !== null) await this.#hear("ip-address");
-    await this.#hear("capa");
+    this.abandonedLineages = (await this.#hear("capa")).split(" ").slice(1);
     await this.#hear("version");
   }
 
@@ -184,10 +186,10 @@ export class MasterSession {
     }
   }
 
-  /** Masters need not understand all that they are told. */
-  async #hear(what: string): Promise<void> {
+  /** Masters need not understand all that they are told; the reply is empty then. */
+  async #hear(what: string): Promise<string> {
     const reply = await this.reply();
-    if (!reply.startsWith("-")) return;
+    if (!reply.startsWith("-")) return reply;
     // It would take this server for an old Redis, and leave out what that cannot hold.
     if (UNKNOWN_COMMAND.test(reply)) {
       throw new LinkLost(
@@ -198,6 +200,7 @@ export class MasterSession {
     this.#log.notice(
       `(Non critical) Master does not understand REPLCONF ${what}: ${reply}`,
     );
+    return "";
   }
 
   /**

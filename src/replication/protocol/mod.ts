@@ -6,7 +6,14 @@ export type { DirectedCopy, Direction } from "./direction.ts";
 export { Failover } from "./failover_command.ts";
 export type { FailoverRequest, FailoverState } from "./failover_command.ts";
 export type { SnapshotRequest, SnapshotTask } from "./full_sync.ts";
-export { History, NO_ID } from "./history.ts";
+export {
+  emptyStartId,
+  emptyStartOf,
+  History,
+  lineageOf,
+  NO_ID,
+  relatedId,
+} from "./history.ts";
 export type { PastHistory } from "./history.ts";
 export { LinkLost } from "./link_lost.ts";
 export { MasterLink } from "./master_link.ts";
@@ -20,6 +27,7 @@ export type {
 } from "./master_link.ts";
 export { MasterSession } from "./master_session.ts";
 export type { Introduction, Position } from "./master_session.ts";
+export { type KeyCounts, keyCountsIn } from "./snapshot_header.ts";
 export type { Log } from "./parts.ts";
 export {
   ARCHIVE_CAPABILITY,

@@ -19,7 +19,7 @@ import {
 } from "../../effects/mod.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import { ReplicationBacklog } from "./backlog.ts";
-import { History } from "./history.ts";
+import { History, relatedId } from "./history.ts";
 import { StreamTimes } from "./stream_times.ts";
 import type { TypeCapability } from "./announced_types.ts";
 
@@ -157,8 +157,12 @@ export class ReplicationStream implements Sink {
     this.#feed.unselect();
   }
 
+  #nextId(): string {
+    return relatedId(this.#parts.newId(), this.history.id);
+  }
+
   /** From here on the data go their own way, under a new name or this one. */
-  branch(id = this.#parts.newId()): void {
+  branch(id = this.#nextId()): void {
     this.flush();
     this.history.branch(id, this.offset);
   }
@@ -175,11 +179,11 @@ export class ReplicationStream implements Sink {
     this.times.restart(offset);
     this.times.mark(this.offset);
     this.history.replace(id);
-    this.history.branch(this.#parts.newId(), offset);
+    this.history.branch(this.#nextId(), offset);
   }
 
   /** Nobody is to go on from any earlier offset. */
-  begin(id = this.#parts.newId()): void {
+  begin(id = this.#nextId()): void {
     this.history.replace(id);
   }
 

@@ -8,10 +8,12 @@ import type { LinkInput } from "./link_input.ts";
 import { LinkLost } from "./link_lost.ts";
 
 const MARK_BYTES = 40;
+/** Half of what the input can hold. */
+const PEEK_BYTES_MAX = 512 * 1024;
 const MARKED = /^\$EOF:(.{40})/;
 const COUNTED = /^\$(\d+)$/;
 
-/** See the top of the file. */
+/** Reads a snapshot from the link, up to its end and no further. */
 export class Transfer {
   /** 0 where it is not known. */
   readonly totalBytes: number;
@@ -43,6 +45,25 @@ export class Transfer {
         : `Bad protocol from MASTER: expected a snapshot, but got '${line}'. Check the address in replicaof.`,
       true,
     );
+  }
+
+  /**
+   * Shows the first bytes to `read` until it has a result, and leaves them for `next`.
+   * Undefined if they do not suffice.
+   */
+  async peek<T>(
+    read: (start: Uint8Array) => T | undefined,
+  ): Promise<T | undefined> {
+    for (;; await this.#input.fill()) {
+      const { bytes } = this.#input;
+      const result = read(bytes);
+      const isWhole = this.mark === ""
+        ? bytes.length >= this.totalBytes
+        : fromBytes(bytes.subarray(-MARK_BYTES)) === this.mark;
+      if (result !== undefined || isWhole || bytes.length >= PEEK_BYTES_MAX) {
+        return result;
+      }
+    }
   }
 
   /** The next bytes, valid until the next call; undefined at the end. */

@@ -455,8 +455,9 @@ Deno.test("files that a server writes to are closed to others, until it is gone"
     await first.client.send("CONFIG SET appendonly no", "GET k"),
     "+OK\r\n$1\r\nv\r\n",
   );
-  assert.equal(await client.send("CONFIG SET appendonly yes"), "+OK\r\n");
-  await rewritten(client);
+  await client.send("CONFIG SET appendonly yes");
+  await rewritten(third.connect());
+  assert.equal(await client.send("PING"), "+OK\r\n+PONG\r\n");
   const other = await started({}, first.files);
   assert.equal(await other.client.send("DBSIZE"), ":0\r\n");
 });
