@@ -31,6 +31,7 @@ Deno.test("INFO counts a replica's attempts to connect, and the time without a l
     assert.equal(await figure("master_total_sync_attempts"), 1);
     assert.equal(await figure("total_disconnect_time_sec"), 0);
 
+    await master.call("SAVE");
     master.kill();
     await untilLink(world, replica, "down");
     await world.run(5100);
