@@ -34,6 +34,7 @@ export {
 } from "./commands/write";
 export {
   streamHasId,
+  streamHasProducerLimits,
   streamIidIs,
   streamIidLength,
   streamIidOfFields,
@@ -44,7 +45,11 @@ export {
   streamProducerRepeats,
   streamProducersSet,
 } from "./commands/producers";
-export { streamProducerLimits } from "./producers";
+export {
+  keptMost as streamProducerMaxSize,
+  keptSeconds as streamProducerSeconds,
+  streamProducerLimits,
+} from "./producers";
 export { effectsGiveBack, streamGiveBack, streamHasNamelessConsumer } from "./commands/nack";
 export { effectDepartures } from "./commands/effects";
 export { departuresBegin } from "./departures";

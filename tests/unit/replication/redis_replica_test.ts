@@ -47,10 +47,10 @@ const TRANSLATIONS: readonly (readonly [string[], string, string[]])[] = [
     "XADD s ACKED MAXLEN 1 2-1 f v",
     ["XADD s 2-1 f v", "XTRIM s MAXLEN = 1"],
   ],
-  [["XADD s 1-1 f v"], "XCFGSET s IDMP-MAXSIZE 5", [
+  [["XADD s IDMP p i * f v"], "XCFGSET s IDMP-MAXSIZE 5", [
     `${SINCE_8_8} s XCFGSET s IDMP-MAXSIZE 5`,
   ]],
-  [["XADD s 1-1 f v"], "XIDMPRECORD s p i 1-1", [
+  [["XADD s 1-1 f v", "XCFGSET s IDMP-MAXSIZE 5"], "XIDMPRECORD s p i 1-1", [
     `${SINCE_8_8} s XIDMPRECORD s p i 1-1`,
   ]],
   [["SET a 1"], "BLESS SET a NO-EVICT", []],
@@ -241,7 +241,11 @@ Deno.test("XADD IDMPAUTO tells a Redis the ID that Redis 8.8 makes of the fields
   const iid = "845d09935adce8c49c7b239550de2bcd"
     .replace(/../g, (pair) => String.fromCharCode(parseInt(pair, 16)));
   const told = `${SINCE_8_8} s XIDMPRECORD s p ${iid} `;
-  assert.ok(
-    commands(await replica.receive()).some((one) => one.startsWith(told)),
+  const scripts = commands(await replica.receive())
+    .filter((one) => one.startsWith(SINCE_8_8));
+  assert.equal(
+    scripts[0],
+    `${SINCE_8_8} s XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100`,
   );
+  assert.ok(scripts[1].startsWith(told));
 });

@@ -17,6 +17,7 @@ import {
   PRODUCERS_DUPLICATES,
   PRODUCERS_MAX,
   producersNeed,
+  producersOf,
 } from "../producers";
 import { ID, idSet } from "./ids";
 
@@ -141,6 +142,11 @@ export function streamProducerNote(stream: u32, producer: u32): bool {
   );
 }
 
+/** Whether the stream has limits of its own, which it gets with its first producer or XCFGSET. */
+export function streamHasProducerLimits(stream: u32): bool {
+  return producersOf(stream) != 0;
+}
+
 /**
  * XCFGSET: IIDs are kept for so many seconds, and so many a producer; 0 leaves it
  * as it is. All are forgotten if that changes anything. False when out of memory.
@@ -152,7 +158,8 @@ export function streamProducersSet(
 ): bool {
   if (seconds == 0) seconds = keptSeconds(stream);
   if (most == 0) most = keptMost(stream);
-  if (seconds == keptSeconds(stream) && most == keptMost(stream)) return true;
+  const isSame = seconds == keptSeconds(stream) && most == keptMost(stream);
+  if (isSame && streamHasProducerLimits(stream)) return true;
   const producers = producersNeed(stream);
   if (producers == 0 || !additionsForget(producers)) return false;
   if (!undoReserve(2)) return false;

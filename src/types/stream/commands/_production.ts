@@ -1,6 +1,7 @@
 /** `IDMP` and `IDMPAUTO`: a producer may repeat XADD without adding an entry twice. */
 
 import { ID_AUTOMATIC } from "../../../core/mod.ts";
+import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
@@ -109,4 +110,27 @@ export function addOnce(
     return x.streamProducerNote(stream, production.producer) - 1;
   });
   return result;
+}
+
+/**
+ * The command that gives the stream at argument 1 its present limits. It is propagated when
+ * the stream gets them, so that no `stream-idmp-*` option of a replica, a restarted server or
+ * a restore can change them.
+ */
+export function limitsCommand(call: Call, stream: number): EffectArgument[] {
+  return [
+    ...["XCFGSET", call.effectArg(1)],
+    ...["IDMP-DURATION", call.x.streamProducerSeconds(stream)],
+    ...["IDMP-MAXSIZE", call.x.streamProducerMaxSize(stream)],
+  ];
+}
+
+/** The command that links the producer's IID to the entry that XADD has added. */
+export function recordCommand(
+  call: Call,
+  { producer }: Production,
+  id: EffectArgument,
+): EffectArgument[] {
+  const iid = { ptr: call.x.streamIidPtr(), length: call.x.streamIidLength() };
+  return ["XIDMPRECORD", call.effectArg(1), call.effectArg(producer), iid, id];
 }

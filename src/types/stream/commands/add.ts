@@ -30,9 +30,11 @@ import {
   addOnce,
   checkProduction,
   findRepeated,
+  limitsCommand,
   type Production,
   PRODUCTION_ARGUMENT,
   readProduction,
+  recordCommand,
 } from "./_production.ts";
 import { idText, INVALID_ID, readId, START } from "./_ids.ts";
 import {
@@ -355,6 +357,8 @@ function xaddHandler(call: Call): void {
       pairs / 2,
       options.idHow,
     );
+  const isFirstProducer = production !== undefined &&
+    (entry === 0 || x.streamHasProducerLimits(x.streamOf(entry)) === 0);
   const result = production === undefined
     ? add()
     : addOnce(call, production, add);
@@ -366,7 +370,7 @@ function xaddHandler(call: Call): void {
   x.streamIdReply();
   if (entry === 0) call.notify("new", "new", 1);
   call.notify("stream", "xadd", 1);
-  finishAdding(call, options);
+  finishAdding(call, options, isFirstProducer);
 }
 
 function replyRefused(call: Call, result: number): void {
@@ -383,28 +387,55 @@ function replyRefused(call: Call, result: number): void {
   }
 }
 
+/** The stream that XADD or XTRIM has changed. */
+function changedStream({ db, x }: Call): number {
+  return x.streamOf(x.find(db, x.argPtr(1), x.argLength(1)));
+}
+
 /** Trims what XADD is to trim, and propagates the ID that was chosen. */
-function finishAdding(call: Call, options: Options): void {
-  const { x } = call;
+function finishAdding(
+  call: Call,
+  options: Options,
+  isFirstProducer: boolean,
+): void {
   const { trimming, idIndex, idHow, production } = options;
   const isRecording = call.services.effects.isRecording;
   const id = isRecording && idHow !== ID_GIVEN ? idText(call) : undefined;
-  if (options.isNew) call.translate(() => tellAdded(call, options, id));
-  let trimmedTo: Trimming | undefined;
-  if (trimming !== undefined) {
-    const stream = x.streamOf(x.find(call.db, x.argPtr(1), x.argLength(1)));
-    if (trim(call, stream, trimming) !== 0) call.notify("stream", "xtrim", 1);
-    if (trimming.isApproximate) trimmedTo = trimming;
-    if (isRecording && trimmedTo !== undefined) {
-      propagate(call, stream, trimming, idIndex, id, production);
-      return;
-    }
+  if (options.isNew) {
+    call.translate(() => tellAdded(call, options, id, isFirstProducer));
   }
-  if (id !== undefined) {
-    const args = call.effectArgs();
-    args[idIndex] = id;
-    call.rewrite(args);
+  if (
+    trimming !== undefined && trim(call, changedStream(call), trimming) !== 0
+  ) call.notify("stream", "xtrim", 1);
+  const isApproximate = trimming?.isApproximate === true;
+  if (!isRecording || id === undefined && !isApproximate && !isFirstProducer) {
+    return;
   }
+  const args = call.effectArgs();
+  if (id !== undefined) args[idIndex] = id;
+  const dropped = isApproximate
+    ? makeExact(call, args, changedStream(call), trimming, idIndex, production)
+    : [];
+  if (production === undefined || !isFirstProducer) {
+    return rewriteWithout(call, args, dropped);
+  }
+  // The limits must follow the stream's creation, and precede the IID, which they would erase.
+  const { producer, iid = producer } = production;
+  rewriteWithout(call, args, [...dropped, producer - 1, producer, iid]);
+  call.rewrite(limitsCommand(call, changedStream(call)));
+  call.rewrite(recordCommand(call, production, args[idIndex]));
+}
+
+function rewriteWithout(
+  call: Call,
+  args: readonly EffectArgument[],
+  dropped: readonly number[],
+): void {
+  call.rewrite(
+    dropped.length === 0
+      ? args
+      : args.filter((_, index) => !dropped.includes(index)),
+  );
 }
 
 /** Emits in older words what XADD has done. */
@@ -412,15 +443,16 @@ function tellAdded(
   call: Call,
   { idIndex, trimming, production }: Options,
   id: string | undefined,
+  isFirstProducer: boolean,
 ): void {
   const [given, ...pairs] = call.effectArgs(idIndex);
-  const { x } = call;
   const key = call.effectArg(1);
   call.emit(["XADD", key, id ?? given, ...pairs]);
+  if (isFirstProducer) {
+    tellNewerRedis(call, key, limitsCommand(call, changedStream(call)));
+  }
   if (production !== undefined) {
-    const producer = call.effectArg(production.producer);
-    const iid = { ptr: x.streamIidPtr(), length: x.streamIidLength() };
-    tellNewerRedis(call, key, ["XIDMPRECORD", key, producer, iid, id ?? given]);
+    tellNewerRedis(call, key, recordCommand(call, production, id ?? given));
   }
   if (trimming !== undefined) tellTrimmed(call, trimming);
 }
@@ -432,8 +464,7 @@ function tellAdded(
 function tellTrimmed(call: Call, { references }: Trimming): void {
   const { x } = call;
   if (references !== REFERENCES_KEEP) tellDeleted(call);
-  const stream = x.streamOf(x.find(call.db, x.argPtr(1), x.argLength(1)));
-  const left = x.streamCount(stream);
+  const left = x.streamCount(changedStream(call));
   call.emit(["XTRIM", call.effectArg(1), "MAXLEN", "=", left]);
 }
 
@@ -456,38 +487,32 @@ function trim(call: Call, stream: number, trimming: Trimming): number {
  * exact trimming to what is left. (LIMIT is for approximate trimming only, and
  * is left out.) With ACKED, what is left need not be the newest entries: only
  * their number tells. With DELREF, the first node may begin with trimmed entries.
+ *
+ * Changes `args`, and returns the indexes of those to leave out.
  */
-function propagate(
+function makeExact(
   call: Call,
+  args: EffectArgument[],
   stream: number,
   { strategy, valueIndex, references }: Trimming,
-  idIndex = 0,
-  id?: string,
+  optionsEnd: number,
   production?: Production,
-): void {
+): number[] {
   const { x } = call;
-  let left: string | number = x.streamCount(stream);
-  const byLength = strategy === "maxlen" || references !== REFERENCES_KEEP;
-  if (!byLength) {
+  args[valueIndex - 1] = "=";
+  if (strategy === "maxlen" || references !== REFERENCES_KEEP) {
+    if (strategy === "minid") args[valueIndex - 2] = "MAXLEN";
+    args[valueIndex] = x.streamCount(stream);
+  } else {
     x.streamIdFirst(stream);
-    left = idText(call);
+    args[valueIndex] = idText(call);
   }
-  const optionsEnd = idIndex === 0 ? call.argc : idIndex;
-  const args: EffectArgument[] = [];
-  for (let index = 0; index < call.argc; index++) {
-    if (index === valueIndex - 2 && byLength && strategy === "minid") {
-      args.push("MAXLEN");
-    } else if (index === valueIndex - 1) args.push("=");
-    else if (index === valueIndex) args.push(left);
-    else if (
-      index > 1 && index < optionsEnd && call.argIs(index, "limit") &&
-      index !== production?.producer && index !== production?.iid
-    ) {
-      index++;
-    } else if (index === idIndex && id !== undefined) args.push(id);
-    else args.push(call.effectArg(index));
+  const dropped: number[] = [];
+  for (let index = 2; index < optionsEnd; index++) {
+    const isName = index === production?.producer || index === production?.iid;
+    if (!isName && call.argIs(index, "limit")) dropped.push(index, ++index);
   }
-  call.rewrite(args);
+  return dropped;
 }
 
 function xtrimHandler(call: Call): void {
@@ -507,7 +532,9 @@ function xtrimHandler(call: Call): void {
     x.streamTouched(call.db, entry, trimmed);
     call.notify("stream", "xtrim", 1);
     if (trimming.isApproximate && call.services.effects.isRecording) {
-      propagate(call, stream, trimming);
+      const args = call.effectArgs();
+      const dropped = makeExact(call, args, stream, trimming, call.argc);
+      rewriteWithout(call, args, dropped);
     }
     if (options.isNew) call.translate(() => tellTrimmed(call, trimming));
   }

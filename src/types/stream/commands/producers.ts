@@ -1,5 +1,6 @@
 /** Producers that may repeat what they add (XADD IDMP): how long that is known. */
 
+import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { needRounded } from "../../../framework/integers.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
@@ -13,6 +14,7 @@ import {
 } from "../../../framework/spec.ts";
 import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
 import { idText, readId } from "./_ids.ts";
+import { limitsCommand } from "./_production.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 import { refuse } from "../../_arguments.ts";
 
@@ -96,11 +98,14 @@ function readSettings(call: Call): number[] | undefined {
   return refuse(call, "ERR At least one parameter must be specified");
 }
 
-/** Redis 8.8 takes the command as it is; older ones have no producers. */
-function translate(call: Call): void {
-  call.translate(() =>
-    tellNewerRedis(call, call.effectArg(1), call.effectArgs())
-  );
+/** Redis 8.8 takes the commands as they are; older ones have no producers. */
+function propagate(call: Call, commands: readonly EffectArgument[][]): void {
+  for (const command of commands) call.rewrite(command);
+  call.translate(() => {
+    for (const command of commands) {
+      tellNewerRedis(call, call.effectArg(1), command);
+    }
+  });
 }
 
 function xcfgsetHandler(call: Call): void {
@@ -113,8 +118,11 @@ function xcfgsetHandler(call: Call): void {
   const settings = readSettings(call);
   if (settings === undefined) return;
   const [seconds, most] = settings;
+  const hadLimits = call.x.streamHasProducerLimits(stream) !== 0;
   call.keyspace.need(call.x.streamProducersSet(stream, seconds, most));
-  translate(call);
+  propagate(call, [
+    hadLimits ? call.effectArgs() : limitsCommand(call, stream),
+  ]);
   call.reply.ok();
 }
 
@@ -155,8 +163,12 @@ function xidmprecordHandler(call: Call): void {
     }
     return;
   }
+  const hadLimits = x.streamHasProducerLimits(stream) !== 0;
   allOrNone(call, () => x.streamProducerNote(stream, 2) - 1);
   x.dirtyAdd(1);
-  translate(call);
+  propagate(call, [
+    ...hadLimits ? [] : [limitsCommand(call, stream)],
+    call.effectArgs(),
+  ]);
   call.reply.ok();
 }

@@ -208,6 +208,7 @@ check(
   ],
 );
 
+const LIMITS = "XCFGSET s IDMP-DURATION 100 IDMP-MAXSIZE 100";
 const PRODUCED = ["XADD s IDMP p i * f v"];
 
 check(
@@ -215,8 +216,13 @@ check(
   [
     {
       command: "XADD s IDMP p i * f v",
-      effects: [`XADD s IDMP p i ${NOW}-0 f v`],
+      effects: [`XADD s ${NOW}-0 f v`, LIMITS, `XIDMPRECORD s p i ${NOW}-0`],
       events: ["new new s", ...ADDED],
+    },
+    {
+      given: PRODUCED,
+      command: "XADD s IDMP p j * f v",
+      effects: [`XADD s IDMP p j ${NOW}-1 f v`],
     },
     {
       given: PRODUCED,
@@ -226,7 +232,7 @@ check(
     },
     {
       // A producer may be named like an option.
-      given: THREE,
+      given: [...THREE, LIMITS],
       command: "XADD s IDMPAUTO limit MAXLEN ~ 9 LIMIT 5 * f v",
       effects: [`XADD s IDMPAUTO limit MAXLEN = 4 ${NOW}-0 f v`],
     },
@@ -241,6 +247,10 @@ check("XCFGSET propagates as it came if it changes anything", [
     events: [],
   },
   { given: PRODUCED, command: "XCFGSET s IDMP-DURATION 100", effects: [] },
+]);
+
+check("a stream's first limits are propagated in full", [
+  { given: THREE, command: "XCFGSET s IDMP-DURATION 100", effects: [LIMITS] },
 ]);
 
 check("XGROUP propagates as it came", [
