@@ -49,6 +49,17 @@ const FIELD_PHONETIC = 0x8;
 const TAG_CASE_SENSITIVE = 0x1;
 const ALGORITHM = { flat: 0, hnsw: 1, tiered: 2, vamana: 3 };
 const COMPONENTS = "FLOAT32 FLOAT64 BFLOAT16 FLOAT16 INT8 UINT8".split(" ");
+/** The compressions of `SVS-VAMANA`: a byte each for the bits, the residual's bits and LeanVec. */
+const COMPRESSIONS: Readonly<Record<number, string>> = {
+  // Plain 8-bit codes, which `FT.CREATE` has no name for.
+  0x1: "LVQ8",
+  0x4: "LVQ4",
+  0x8: "LVQ8",
+  0x404: "LVQ4x4",
+  0x804: "LVQ4x8",
+  0x10804: "LeanVec4x8",
+  0x10808: "LeanVec8x8",
+};
 const METRICS = ["L2", "IP", "COSINE"];
 const LANGUAGES = `english arabic basque catalan chinese danish dutch finnish
   french german greek hindi hungarian italian indonesian irish lithuanian nepali
@@ -227,9 +238,10 @@ function readVector(values: Values): string[] {
   const { version } = values.data;
   if (version >= ENCODING.blobSize) values.skip(1);
   let algorithm = values.number();
+  let threshold = 0;
   if (algorithm === ALGORITHM.tiered) {
     algorithm = values.number();
-    values.skip(1);
+    threshold = values.number();
   }
   const words = [
     ...["TYPE", COMPONENTS[values.number()] ?? "unknown"],
@@ -243,12 +255,7 @@ function readVector(values: Values): string[] {
     return counted("FLAT", words);
   }
   if (algorithm === ALGORITHM.vamana) {
-    // The compression comes first, and the dimension of LeanVec fourth.
-    values.skip(1);
-    words.push("GRAPH_MAX_DEGREE", String(values.number()));
-    words.push("CONSTRUCTION_WINDOW_SIZE", String(values.number()));
-    values.skip(3);
-    return counted("SVS-VAMANA", words);
+    return counted("SVS-VAMANA", [...words, ...readVamana(values, threshold)]);
   }
   if (algorithm !== ALGORITHM.hnsw) throw new UnknownLayout();
   if (hasCapacity) values.skip(1);
@@ -262,4 +269,26 @@ function readVector(values: Values): string[] {
   if (version >= ENCODING.quantization) values.skip(2);
   if (version >= ENCODING.rerank) values.skip(1);
   return counted("HNSW", words);
+}
+
+/** The parameters of `SVS-VAMANA`. An unknown compression makes `FT.CREATE` refuse the index. */
+function readVamana(values: Values, trainingThreshold: number): string[] {
+  const code = values.number();
+  const compression = COMPRESSIONS[code] ?? "unknown";
+  const degree = values.number();
+  const constructionWindow = values.number();
+  const reducedDimension = values.number();
+  const parameters = {
+    GRAPH_MAX_DEGREE: degree,
+    CONSTRUCTION_WINDOW_SIZE: constructionWindow,
+    SEARCH_WINDOW_SIZE: values.number(),
+    EPSILON: values.number(),
+    // Without compression, the threshold is Redis's own, and `FT.CREATE` takes none.
+    ...code !== 0 &&
+      { COMPRESSION: compression, TRAINING_THRESHOLD: trainingThreshold },
+    ...compression.startsWith("LeanVec") && { REDUCE: reducedDimension },
+  };
+  // 0 stands for the default.
+  return Object.entries(parameters).filter(([, value]) => value !== 0).flat()
+    .map(String);
 }

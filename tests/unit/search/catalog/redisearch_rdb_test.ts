@@ -102,6 +102,38 @@ serverTest(
   },
 );
 
+/** An index with one `SVS-VAMANA` field, whose training threshold is 2048. */
+function vamanaSnapshot(compression: number, reducedDimension: number) {
+  const values = [
+    ...[1, "idx\0", 0x53, 1, "v\0", 0, 0x10, 0, 0, 32, 2, 3, 2048, 0, 8, 0, 0],
+    ...[compression, 40, 250, reducedDimension, 30, { double: 0.5 }],
+    ...["HASH\0", 1, "d:\0", 0, 0, 0, 0, { double: 1 }, 0, 0, 0, 0],
+  ];
+  return file("REDIS0012", record("ft_index0", 25, values));
+}
+
+serverTest("SVS-VAMANA keeps all its parameters", async (server) => {
+  const graph =
+    "GRAPH_MAX_DEGREE 40 CONSTRUCTION_WINDOW_SIZE 250 SEARCH_WINDOW_SIZE 30 EPSILON 0.5";
+  for (
+    const [compression, reduced, expected] of [
+      [0, 0, ""],
+      [0x804, 4, " COMPRESSION LVQ4x8 TRAINING_THRESHOLD 2048"],
+      [0x10808, 4, " COMPRESSION LeanVec8x8 TRAINING_THRESHOLD 2048 REDUCE 4"],
+    ] as const
+  ) {
+    server.files.put("dump.rdb", vamanaSnapshot(compression, reduced));
+    await run(server, "DEBUG RELOAD NOSAVE");
+    const [definition] = joined(await run(server, "FT._DUMP"));
+    assert.equal(definition.split("L2 ")[1], graph + expected);
+  }
+  server.files.put("dump.rdb", vamanaSnapshot(0x77, 0));
+  assert.match(
+    String(await server.call("DEBUG", "RELOAD", "NOSAVE").catch(String)),
+    /ERR/,
+  );
+});
+
 const KEY = [0, ...string("k"), ...string("v")];
 
 for (
