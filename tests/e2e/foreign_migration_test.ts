@@ -21,6 +21,7 @@ import { sleep, startServer, type TestServer } from "../_support/mod.ts";
 import { follow, Load } from "./_moving.ts";
 
 const options = ["--repl-diskless-sync-delay", "0"];
+const DURABLE = ["--appendonly", "yes", "--appendfsync", "always"];
 /** Slots of the first of two nodes: those of `{c}`, `{f}` and `{b}`, and some with the load's keys. */
 const SLOW = 7365;
 const FLUSHED = 3168;
@@ -32,7 +33,7 @@ const SWITCH_MS = 2500;
 function startCluster(kind: LatestServer): Promise<TestCluster> {
   return TestCluster.create(2, {
     binary: latestBinary(kind),
-    options: [...options, "--appendonly", "yes", "--appendfsync", "always"],
+    options: [...options, ...DURABLE],
   });
 }
 
@@ -192,7 +193,9 @@ for (const kind of ["redis", "valkey"] as const) {
     `aikv-follow follows a ${kind} cluster through slot migrations`,
     async () => {
       await using cluster = await startCluster(kind);
-      await using aikv = await TestCluster.create(1, { options });
+      await using aikv = await TestCluster.create(1, {
+        options: [...options, ...DURABLE],
+      });
       const { nodes, nodes: [source] } = cluster;
       const [fresh] = aikv.nodes;
       await call(source, "SET", "{f}", "flushed");

@@ -25,7 +25,7 @@ Deno.test("aikv-follow cuts over to a cluster only when that has every index", a
   using fresh = await node.connect();
   await old.call("FT.CREATE", "books", "SCHEMA", "t", "TEXT");
   await fresh.call("ACL", "SETUSER", "default", "-ft.create");
-  const refused = await follow(source, node, "--switch");
+  const refused = await follow(source, node, "--switch", "--waive", "users");
   assert.equal(refused.code, EXIT.notSwitched, refused.text);
   assert.match(refused.text, /Search indexes missing on .*: books/);
   assert.equal(await old.call("SET", "k", "v"), "OK");

@@ -329,7 +329,7 @@ async function round(world, random) {
     ),
   );
 
-  const last = await startNode(world, "last", CLUSTER);
+  const last = await startNode(world, "last", `${CLUSTER}\nappendonly yes`);
   await last.call("CLUSTER", "ADDSLOTSRANGE", 0, 16383);
   await site.follow(replica, last);
 }

@@ -1,4 +1,4 @@
-/** `aikv-follow --switch` exited with 0 although the new side lacked functions, definitions, flags or users. */
+/** `aikv-follow --switch` exited with 0 although the new side lacked functions, definitions, flags, users or settings. */
 
 import { strict as assert } from "node:assert";
 import { EXIT } from "../../src/tools/follow/parts.ts";
@@ -47,11 +47,16 @@ for (
       await from.call(...command);
       await to.call("ACL", "SETUSER", "default", rule);
       assert.match(
-        await follow(EXIT.notSwitched, "--switch"),
+        await follow(EXIT.checkFailed, "--switch"),
+        /permissions of default/,
+      );
+      const cutover = ["--switch", "--waive", "users"];
+      assert.match(
+        await follow(EXIT.notSwitched, ...cutover),
         new RegExp(`NOPERM.*--waive ${waiver}`),
       );
       assert.equal(await from.call("SET", "k", "v"), "OK");
-      await follow(EXIT.done, "--switch", "--replace", "--waive", waiver);
+      await follow(EXIT.done, ...cutover, "--replace", "--waive", waiver);
     },
   );
 }
@@ -125,5 +130,58 @@ moveTest(
       /1 function library.*--replace/,
     );
     await follow(EXIT.done, "--until-synced", "--replace");
+  },
+);
+
+for (const isCluster of [false, true]) {
+  const side = isCluster ? "cluster" : "server";
+  moveTest(
+    `notifications that the new ${side} would not send stop the cutover`,
+    isCluster,
+    async ({ from, to, follow }) => {
+      await from.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
+      assert.match(
+        await follow(EXIT.checkFailed, "--switch"),
+        /notify-keyspace-events: .*--waive settings/,
+      );
+      const exitCode = isCluster ? EXIT.checkFailed : EXIT.done;
+      assert.doesNotMatch(await follow(exitCode, "--check"), /checks passed/);
+      await to.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
+      assert.match(await follow(EXIT.done, "--check"), /All checks passed/);
+      await follow(EXIT.done, "--switch");
+    },
+  );
+
+  moveTest(
+    `a user that is added during replication stops the cutover to a ${side}`,
+    isCluster,
+    async ({ world, from, start }) => {
+      const run = start("--switch");
+      await world.until("it has checked", () => /New: /.test(run.output));
+      await from.call("ACL", "SETUSER", "late");
+      await world.until("it has ended", () => run.exitCode !== undefined);
+      assert.equal(run.exitCode, EXIT.notSwitched, run.output);
+      assert.match(run.output, /late \(--waive users\)/);
+      assert.equal(await from.call("SET", "k", "v"), "OK");
+    },
+  );
+}
+
+moveTest(
+  "a cutover that another process performs is checked too",
+  true,
+  async ({ world, from, to, start, follow }) => {
+    await from.call("ACL", "SETUSER", "app");
+    const run = start();
+    await world.until("it is in sync", () => /In sync/.test(run.output));
+    assert.doesNotMatch(run.output, /safe to switch/);
+    assert.match(
+      await follow(EXIT.checkFailed, "--switch"),
+      /app \(--waive users\)/,
+    );
+    await to.call("ACL", "SETUSER", "app");
+    await follow(EXIT.done, "--switch", "--check");
+    assert.equal(await from.call("SET", "k", "v"), "OK");
+    await follow(EXIT.done, "--switch");
   },
 );

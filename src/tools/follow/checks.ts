@@ -1,18 +1,24 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
-import { toText } from "../../base/byte_string.ts";
 import { DATA_TYPES } from "../../types/registry.ts";
 import type { Address } from "../common/address.ts";
 import type { Info } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
-import { type Finding, type Found, KINDS, risk, stop } from "./finding.ts";
+import {
+  type Finding,
+  type Found,
+  gravestFirst,
+  risk,
+  stop,
+} from "./finding.ts";
 import { checkDocuments } from "./json_format.ts";
 import { isLoopback } from "./link.ts";
 import { checkModules } from "./modules.ts";
 import type { MovingOptions } from "./options.ts";
-import { checkPermissions } from "./permissions.ts";
+import { checkUsers } from "./permissions.ts";
+import { checkSettings } from "./settings.ts";
 
 type Check = (
   from: ServerFacts,
@@ -20,20 +26,6 @@ type Check = (
   options: MovingOptions,
 ) => Found;
 
-/** The limit of a release that reports none: a heap of 4 GiB without its headroom. */
-const AIKV_MEMORY_BYTES_MAX = 2 ** 32 - 2 ** 28;
-/** Settings that clients notice, and those that keep data. */
-const COPIED_SETTINGS = [
-  ...["maxmemory", "maxmemory-policy", "maxclients", "timeout"],
-  ...["appendonly", "appendfsync", "save", "notify-keyspace-events"],
-  ...["client-output-buffer-limit", "min-replicas-to-write"],
-];
-/** Redis replicates a command that creates a key of these types without their effect. */
-const TYPE_DEFAULTS = /^(?:bf|cf|ts)-(?!num-threads|libmr)/;
-/** Redis 8.12 replicates JSON writes without the paths that this option has created for them. */
-const DEEP_PATHS = "json-auto-create-deep-paths";
-/** The line of `ACL LIST` for a default user that is disabled or has a password. */
-const LOCKED_DEFAULT_USER = /^user default (off|.* #[\da-f]{64})( |$)/;
 const NOTHING: Found = [];
 
 /** Results of all checks, the gravest first. */
@@ -42,8 +34,7 @@ export function check(
   to: ServerFacts,
   options: MovingOptions,
 ): Found {
-  return CHECKS.flatMap((one) => one(from, to, options))
-    .toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+  return gravestFirst(CHECKS.flatMap((one) => one(from, to, options)));
 }
 
 /**
@@ -209,15 +200,10 @@ function checkDatabases(
   );
 }
 
-function checkMemory(from: ServerFacts, to: ServerFacts): Found {
-  return checkMemoryOf(from, to, 1);
-}
-
-/** Whether the data have room in so many servers, of which the facts are the sum. */
-export function checkMemoryOf(
+/** Whether the data fit in the new server, or in the masters of which the facts are the sum. */
+export function checkMemory(
   { info: from }: ServerFacts,
   { info: to, settings: toSettings }: ServerFacts,
-  serverCount: number,
 ): Found {
   // Without a figure of its own for data, all that is used. Files of the LSM engine are compressed.
   const dataBytes = Math.max(
@@ -225,8 +211,7 @@ export function checkMemoryOf(
     from.number("lsm_file_bytes"),
   );
   const isInMemory = to.isAikv && toSettings.get("storage-engine") !== "lsm";
-  const ownLimitBytes = to.number("aikv_maxmemory_effective") ||
-    AIKV_MEMORY_BYTES_MAX * serverCount;
+  const ownLimitBytes = to.number("aikv_maxmemory_effective") || Infinity;
   const limitBytes = Math.min(
     to.number("maxmemory") || Infinity,
     isInMemory ? ownLimitBytes : Infinity,
@@ -276,66 +261,18 @@ function checkForRedis(to: Info): Found {
   return found;
 }
 
-/** Whatever a replica is not sent. Functions are part of the data. */
-export function checkSurroundings(
+/** The checks that are repeated before the cutover, since their subjects change during replication. */
+export function checkCutover(
   from: ServerFacts,
   to: ServerFacts,
-  { isSwitching }: MovingOptions,
+  options: MovingOptions,
 ): Found {
-  const found: Finding[] = [];
-  // Until the cutover, users can still be added.
-  const atCutover = isSwitching ? { risk: "users" } as const : {};
-  const nameOf = (line: string) => line.split(" ")[1];
-  const known = new Set(to.users.map(nameOf));
-  const missing = from.users.map(nameOf).filter((name) => !known.has(name));
-  if (missing.length > 0) {
-    found.push({
-      kind: "copy",
-      text: `ACL users missing on the new server: ${
-        toText(missing.join(", "))
-      }`,
-      ...atCutover,
-    });
-  }
-  found.push(
-    ...checkPermissions(from.users, from.categories, to.categories, to.users)
-      .map((one) => ({ ...one, ...atCutover })),
-  );
-  const hasPassword = ({ settings, users }: ServerFacts) =>
-    (settings.get("requirepass") ?? "") !== "" ||
-    users.some((line) => LOCKED_DEFAULT_USER.test(line));
-  const isKnown = to.settings.size + to.users.length > 0;
-  if (hasPassword(from) && isKnown && !hasPassword(to)) {
-    found.push({
-      kind: "copy",
-      text: "requirepass: the new server has no password",
-      risk: "users",
-    });
-  }
-  if (
-    from.settings.get(DEEP_PATHS) === "yes" &&
-    to.settings.get(DEEP_PATHS) !== "yes"
-  ) {
-    found.push(...stop(
-      `The old server has ${DEEP_PATHS} yes, so the new one would lose JSON writes below a missing path. ` +
-        "Restart the old one without that option, or migrate with an RDB file.",
-    ));
-  }
-  const defaults = [...from.settings.keys()]
-    .filter((name) => TYPE_DEFAULTS.test(name)).sort();
-  for (const name of [...COPIED_SETTINGS, ...defaults]) {
-    const old = from.settings.get(name);
-    const present = to.settings.get(name);
-    if (old === undefined || present === undefined || old === present) continue;
-    const text = toText(
-      `${name}: "${old}" on the old server, "${present}" on the new one`,
-    );
-    if (defaults.includes(name) && !from.info.isAikv) {
-      const effect = "Keys that are created during the migration would differ";
-      found.push(...risk("defaults", `${text}. ${effect}.`));
-    } else found.push({ kind: "copy", text });
-  }
-  return found;
+  return [
+    ...checkDocuments(from, to),
+    ...checkDatatypes(from, to),
+    ...checkUsers(from, to, options),
+    ...checkSettings(from, to),
+  ];
 }
 
 const CHECKS: readonly Check[] = [
@@ -346,8 +283,6 @@ const CHECKS: readonly Check[] = [
   checkDatabases,
   checkMemory,
   checkData,
-  checkDocuments,
-  checkDatatypes,
   checkStreamLink,
-  checkSurroundings,
+  checkCutover,
 ];

@@ -16,7 +16,7 @@ interface Datatype {
   isHeldBy(info: Info): boolean;
   /** Whether an AiKv has it; absent if all releases do. */
   isHeldByAikv?(info: Info): boolean;
-  /** How much of it a server has, in words; undefined if it has none in memory. */
+  /** How much of it a server has, in words; undefined if it has none. */
   amountOf(info: Info): string | undefined;
   /** The remedy if a server without it cannot follow at all; else it follows without. */
   readonly remedy?: string;
@@ -43,8 +43,13 @@ function hashesWithExpiries(info: Info): number {
 
 const STREAM_STATE = "stream producers (XADD IDMP) and XNACK marks";
 
-function hasStreamState(info: Info): boolean {
-  return info.number("stream_idmp_or_nack_used") > 0;
+/** Whether a server has the LSM engine, whose keys on disk `INFO datatypes` does not count. */
+export function isOnDisk(info: Info): boolean {
+  return info.get("lsm_file_bytes") !== "";
+}
+
+function mayHaveStreamState(info: Info): boolean {
+  return isOnDisk(info) || info.number("stream_idmp_or_nack_used") > 0;
 }
 
 /** The entry for a registered type, unless every server can be sent it. */
@@ -90,7 +95,12 @@ const DATATYPES: readonly Datatype[] = [
   {
     name: STREAM_STATE,
     isHeldBy: isRedis88,
-    amountOf: (info) => hasStreamState(info) ? STREAM_STATE : undefined,
+    amountOf: (info) =>
+      !mayHaveStreamState(info)
+        ? undefined
+        : isOnDisk(info)
+        ? `${STREAM_STATE}, if any`
+        : STREAM_STATE,
   },
   {
     name: "BLESS flags",
@@ -131,7 +141,7 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
   if (from.info.isAikv === to.info.isAikv) return [];
   const [aikv, other] = from.info.isAikv ? [from, to] : [to, from];
   const { product } = other.info;
-  const isUsed = hasStreamState(aikv.info) || other.info.isSince(8, 6);
+  const isUsed = mayHaveStreamState(aikv.info) || other.info.isSince(8, 6);
   if (other.lacksEval && !aikv.lacksEval) {
     const text =
       `${product} has no EVAL, so as a replica of AiKv it would discard XADD IDMP, XCFGSET and XNACK. ` +
@@ -152,17 +162,17 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
 
 /** Notes on data that the checks cannot see: written after the switch, or on disk only. */
 export function datatypeNotes(from: Info, to: Info): Found {
-  const isOnDisk = from.get("lsm_file_bytes") !== "";
   const other = to.isAikv ? from : to;
-  const lacked = other.isAikv ? [] : lackedBy(other);
-  if (lacked.length === 0 || !to.isAikv && !isOnDisk) return [];
-  const limits = `${other.product} does not support ${
-    namesOf(lacked.filter(({ remedy }) => remedy !== undefined))
-  }, and does not preserve ${
-    namesOf(lacked.filter(({ remedy }) => remedy === undefined))
-  }.`;
+  if (other.isAikv || !to.isAikv && !isOnDisk(from)) return [];
+  const { refused = [], dropped = [] } = Object.groupBy(
+    lackedBy(other),
+    ({ remedy }) => remedy === undefined ? "dropped" : "refused",
+  );
+  const limits = `${other.product} does not support ${namesOf(refused)}`;
   const text = to.isAikv
-    ? `If you need to switch back: ${limits}`
-    : `Keys on disk were not checked: ${limits}`;
+    ? `If you need to switch back: ${limits}, and does not preserve ${
+      namesOf(dropped)
+    }.`
+    : `${limits}. If keys on disk are of these kinds, replication will fail.`;
   return [{ kind: "note", text }];
 }

@@ -1,16 +1,15 @@
 /** All that a server tells of itself before anything is changed. */
 
-import { ifRefused, type Info, type Server } from "../common/server.ts";
-import { byteStringOf } from "../common/server.ts";
-import { type Categories, categoriesOf } from "./permissions.ts";
+import {
+  byteStringOf,
+  ifRefused,
+  type Info,
+  type Server,
+} from "../common/server.ts";
+import { type AccessFacts, categoriesOf } from "./permissions.ts";
 
-export interface ServerFacts {
+export interface ServerFacts extends AccessFacts {
   readonly info: Info;
-  /** By their names; empty where the server does not tell. */
-  readonly settings: ReadonlyMap<string, string>;
-  /** Lines of `ACL LIST`. */
-  readonly users: readonly string[];
-  readonly categories?: Categories | undefined;
   /** Commands that moving needs and the server refuses, with its reasons. */
   readonly refusals: ReadonlyMap<string, string>;
   /** Sentinels that watch it. */

@@ -16,6 +16,8 @@ export interface Finding {
   readonly text: string;
   /** The name of a risk, by which `--waive` accepts it. */
   readonly risk?: Risk;
+  /** The risk prevents only the cutover, not replication. */
+  readonly canWait?: boolean;
 }
 
 export type Found = readonly Finding[];
@@ -30,4 +32,15 @@ export function loss(text: string): Found {
 
 export function risk(name: Risk, text: string): Found {
   return [{ kind: "risk", text, risk: name }];
+}
+
+/** A user or a setting that the new server must have by the cutover. */
+export function atCutover(name: Risk, text: string): Found {
+  return [{ kind: "copy", text, risk: name, canWait: true }];
+}
+
+export function gravestFirst(found: Found): Found {
+  return found.toSorted((a, b) =>
+    KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind)
+  );
 }

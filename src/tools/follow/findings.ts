@@ -1,7 +1,7 @@
-/** Results of the checks as people read them, and whether to go on. */
+/** Prints the results of the checks, and decides whether to continue. */
 
 import type { Screen } from "../common/screen.ts";
-import { type Finding, KINDS } from "./finding.ts";
+import { type Finding, type Found, KINDS } from "./finding.ts";
 import { isWaived, type MovingOptions } from "./options.ts";
 import { EXIT } from "./parts.ts";
 
@@ -9,36 +9,55 @@ const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
   stop: "Errors:",
   risk: "Warnings (use --waive to ignore one, or --force to ignore all):",
   loss: "Data that the new server will convert or drop:",
-  copy: "Settings that are not replicated (copy the ones you need):",
+  copy: "Users and settings are not replicated. These differ:",
   note: "Notes:",
 };
 
-/** Tells what the checks have found; an exit code if that is the end. */
+function lineOf({ text, risk }: Finding, options: MovingOptions): string {
+  if (risk === undefined) return `  - ${text}`;
+  const hint = isWaived(options, risk) ? "waived" : `--waive ${risk}`;
+  return `  - ${text} (${hint})`;
+}
+
+function obstacles(findings: Found, options: MovingOptions): Found {
+  return findings.filter(({ kind, risk }) =>
+    kind === "stop" || risk !== undefined && !isWaived(options, risk)
+  );
+}
+
+/** The reason why findings prevent a cutover, if they do. */
+export function cutoverProblem(
+  findings: Found,
+  options: MovingOptions,
+): string | undefined {
+  const lines = obstacles(findings, options).map((one) => lineOf(one, options));
+  return lines.length === 0
+    ? undefined
+    : ["Resolve or waive these before the cutover:", ...lines].join("\n");
+}
+
+/** Prints the findings. Returns an exit code if the program ends here. */
 export function tellFindings(
   screen: Screen,
-  findings: readonly Finding[],
+  findings: Found,
   options: MovingOptions,
 ): number | undefined {
   for (const kind of KINDS) {
-    const texts = findings.filter((finding) => finding.kind === kind);
-    if (texts.length > 0) screen.line(HEADINGS[kind]);
-    for (const { text, risk } of texts) {
-      const hint = risk === undefined
-        ? ""
-        : isWaived(options, risk)
-        ? " (waived)"
-        : ` (--waive ${risk})`;
-      screen.line(`  - ${text}${hint}`);
-    }
+    const group = findings.filter((finding) => finding.kind === kind);
+    if (group.length > 0) screen.line(HEADINGS[kind]);
+    for (const finding of group) screen.line(lineOf(finding, options));
   }
-  const isStopped = findings.some(({ kind, risk }) =>
-    kind === "stop" || risk !== undefined && !isWaived(options, risk)
-  );
-  if (isStopped) {
+  const open = obstacles(findings, options);
+  if (open.some(({ canWait }) => options.isSwitching || !canWait)) {
     screen.line("Nothing was changed.");
     return EXIT.checkFailed;
   }
   if (!options.onlyChecks) return undefined;
-  screen.line("All checks passed. Nothing was changed.");
+  const verdict = open.length > 0
+    ? "Replication can start, but the cutover needs the users and settings marked above."
+    : findings.some(({ risk }) => risk !== undefined)
+    ? "The checks passed, except for the waived ones."
+    : "All checks passed.";
+  screen.line(`${verdict} Nothing was changed.`);
   return EXIT.done;
 }

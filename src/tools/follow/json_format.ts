@@ -5,6 +5,7 @@
 
 import type { Server } from "../common/server.ts";
 import { count } from "../common/words.ts";
+import { isOnDisk } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Found, loss } from "./finding.ts";
 
@@ -54,10 +55,8 @@ export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
     }];
   }
   const documents = aikv.info.number("json_documents");
-  // Documents that are only on disk are not counted.
-  const isOnDisk = aikv.info.get("lsm_file_bytes") !== "";
-  if (documents === 0 && !isOnDisk) return [];
-  const amount = isOnDisk
+  if (documents === 0 && !isOnDisk(aikv.info)) return [];
+  const amount = isOnDisk(aikv.info)
     ? "JSON documents, if any"
     : count(documents, "JSON document");
   return loss(

@@ -10,10 +10,10 @@ import type { Address } from "../common/address.ts";
 import type { Screen } from "../common/screen.ts";
 import { type Info, Server, ServerError } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
-import { check, isFollowing } from "./checks.ts";
+import { check, checkCutover, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
-import { factsOf } from "./facts.ts";
-import { tellFindings } from "./findings.ts";
+import { factsOf, type ServerFacts } from "./facts.ts";
+import { cutoverProblem, tellFindings } from "./findings.ts";
 import { compareIndexes, needsSkipOption, SKIP_OPTION } from "./indexes.ts";
 import {
   MODULE_SETTING,
@@ -113,8 +113,7 @@ class Move {
 
   async run(): Promise<number> {
     const { isSwitching } = this.#options;
-    const from = await factsOf(this.#from, { isOld: true, isSwitching });
-    const to = await factsOf(this.#to, { isOld: false, isSwitching });
+    const [from, to] = await this.#facts();
     this.#screen.line(`Old: ${this.#from.name}, ${sizeText(from.info)}`);
     this.#screen.line(`New: ${this.#to.name}, ${sizeText(to.info)}`);
     if (isFollowing(to.info, from.info, this.#options.to)) {
@@ -255,10 +254,23 @@ class Move {
       this.#screen.line(text);
       return undefined;
     }
-    this.#screen.line(
-      `${text} It is safe to switch: run the same command with --switch.`,
-    );
+    const advice = await this.#cutoverProblem() ??
+      "It is safe to switch: run the same command with --switch.";
+    this.#screen.line(`${text} ${advice}`);
     return this.#options.endsInSync ? EXIT.done : "watch";
+  }
+
+  async #facts(): Promise<[from: ServerFacts, to: ServerFacts]> {
+    const { isSwitching } = this.#options;
+    return [
+      await factsOf(this.#from, { isOld: true, isSwitching }),
+      await factsOf(this.#to, { isOld: false, isSwitching }),
+    ];
+  }
+
+  async #cutoverProblem(): Promise<string | undefined> {
+    const findings = checkCutover(...await this.#facts(), this.#options);
+    return cutoverProblem(findings, this.#options);
   }
 
   async #switch(): Promise<number> {
@@ -275,7 +287,12 @@ class Move {
     let heldMs: number;
     try {
       const parts = { ...this.#parts, from, to };
-      heldMs = await switchOver(parts, address, options.holdMs);
+      heldMs = await switchOver(
+        parts,
+        address,
+        options.holdMs,
+        () => this.#cutoverProblem(),
+      );
     } catch (error) {
       await restoreLink(from, settings);
       throw error;

@@ -17,13 +17,14 @@ export const RISKS = [
   "modules",
   "scripts",
   "sentinel",
+  "settings",
   "users",
   "version",
   "writable-replica",
 ] as const;
 export type Risk = typeof RISKS[number];
 /** As many of them as fit in a line of the help. */
-const NAMES_A_LINE = 5;
+const NAMES_A_LINE = 6;
 
 export interface MovingOptions {
   readonly from: Endpoint;

@@ -53,17 +53,23 @@ const MARGIN_MS = 500;
 const PROMOTION_MS_MAX = 5000;
 
 /**
- * See the top of the file. Rejects with {@linkcode SwitchError}.
+ * Performs the cutover. Rejects with {@linkcode SwitchError}.
  * @param toAddress where the old server finds the new one
+ * @param findProblem the last check, which resolves to a reason not to switch
  * @returns for how long writes were held back, in milliseconds
  */
 export async function switchOver(
   cutover: Cutover,
   toAddress: Address,
   holdMs: number,
+  findProblem?: () => Promise<string | undefined>,
 ): Promise<number> {
   const { from, clock } = cutover;
   await saveFirst(cutover);
+  const problem = await findProblem?.().catch((error) => {
+    throw switchErrorOf(error);
+  });
+  if (problem !== undefined) throw new SwitchError(problem);
   const startMs = clock.monotonicMs();
   const deadlineMs = startMs + holdMs;
   try {

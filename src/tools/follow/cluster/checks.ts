@@ -2,15 +2,13 @@
 
 import { count } from "../../common/words.ts";
 import {
+  checkCutover,
   checkData,
   checkKeys,
-  checkMemoryOf,
-  checkSurroundings,
+  checkMemory,
   highestDatabase,
 } from "../checks.ts";
-import { checkDatatypes } from "../datatypes.ts";
-import { type Finding, type Found, KINDS, stop } from "../finding.ts";
-import { checkDocuments } from "../json_format.ts";
+import { type Finding, type Found, gravestFirst, stop } from "../finding.ts";
 import type { MovingOptions } from "../options.ts";
 import type { ClusterMap } from "../../common/cluster/cluster_map.ts";
 import { type ClusterFacts, databasesOf } from "./facts.ts";
@@ -25,14 +23,27 @@ export function checkClusters(
     ...checkCommands(from, to),
     ...checkVersions(from, to),
     ...checkKeys(to.info, options),
-    ...checkMemoryOf(from, to, to.masterCount),
+    ...checkMemory(from, to),
     ...checkData(from, to),
-    ...checkDocuments(from, to),
-    ...checkDatatypes(from, to),
-    ...checkSurroundings(from, to, options),
+    // Replication changes `notify-keyspace-events` for its duration, so settings cannot wait.
+    ...checkClusterCutover(from, to, options).map((finding) =>
+      finding.risk === "settings" ? { ...finding, canWait: false } : finding
+    ),
   ];
-  return found.map(ofCluster)
-    .toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+  return gravestFirst(found.map(ofCluster));
+}
+
+/** `checkCutover` for every master, since each node of Redis has its own users and settings. */
+export function checkClusterCutover(
+  from: ClusterFacts,
+  to: ClusterFacts,
+  options: MovingOptions,
+): Found {
+  const found = [
+    ...from.masters.map((old) => [{ ...old, info: from.info }, to]),
+    ...to.masters.map((fresh) => [from, { ...fresh, info: to.info }]),
+  ].flatMap(([old, fresh]) => checkCutover(old, fresh, options));
+  return [...new Map(found.map((one) => [one.text, ofCluster(one)])).values()];
 }
 
 /** Some checks are those of single servers. */
@@ -72,16 +83,13 @@ function checkCommands(from: ClusterFacts, to: ClusterFacts): Found {
 }
 
 function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {
-  for (const { infos } of [from, to]) {
-    const old = infos.find((info) => !info.isSince(7, 0));
-    if (old !== undefined) {
-      return stop(
-        `${old.product} is too old: migrating a cluster requires Redis 7.0 or later.`,
-      );
-    }
+  for (const { info } of [...from.masters, ...to.masters]) {
+    if (info.isSince(7, 0)) continue;
+    return stop(
+      `${info.product} is too old: migrating a cluster requires Redis 7.0 or later.`,
+    );
   }
-  const [old] = from.infos;
-  const [fresh] = to.infos;
+  const [old, fresh] = [from.info, to.info];
   const [major, minor] = old.get("redis_version").split(".").map(Number);
   if (!old.isAikv && !fresh.isAikv && !fresh.isSince(major, minor)) {
     return stop(

@@ -6,14 +6,13 @@ import { count, megabytes } from "../../common/words.ts";
 import type { ServerFacts } from "../facts.ts";
 import { categoriesOf } from "../permissions.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
+import { unfenced } from "./fence.ts";
 
-/** See the top of the file. */
+/** The masters as if they were one server, with the users and settings of the first. */
 export interface ClusterFacts extends ServerFacts {
   /** For people: its products and the node that was named. */
   readonly name: string;
-  readonly masterCount: number;
-  /** Fields of INFO by master. */
-  readonly infos: readonly Info[];
+  readonly masters: readonly ServerFacts[];
 }
 
 /** Fields of INFO that are added up over the masters. */
@@ -39,26 +38,22 @@ export async function clusterFactsOf(
   const { masters } = cluster.map;
   const answers = await cluster.tell(masters, async (server) => ({
     info: await server.infoWithDatatypes(),
-    settings: await server.settings(),
+    settings: unfenced(await server.settings()),
     users: await server.users(),
     categories: await categoriesOf(server),
     refusals: await server.refusalsOf(commands),
+    sentinels: 0,
   }));
   const all = [...answers.values()];
   const infos = all.map(({ info }) => info);
   const products = new Set(infos.map(({ product }) => product));
   const { host, port } = cluster.endpoint;
   return {
+    ...all[0],
     info: sumOf(infos),
-    // Masters of a cluster are set up alike.
-    settings: all[0]?.settings ?? new Map(),
-    users: all[0]?.users ?? [],
-    categories: all[0]?.categories,
     refusals: new Map(all.flatMap(({ refusals }) => [...refusals])),
-    sentinels: 0,
     name: `${[...products].join(" and ")} at ${host}:${port}`,
-    masterCount: masters.length,
-    infos,
+    masters: all,
   };
 }
 
@@ -93,9 +88,9 @@ export function databasesOf({ info, settings }: ClusterFacts): number {
 }
 
 /** `3 masters, 550,668 keys, 115.0 MB` */
-export function clusterSizeText({ info, masterCount }: ClusterFacts): string {
+export function clusterSizeText({ info, masters }: ClusterFacts): string {
   const bytes = info.number("used_memory");
-  return `${count(masterCount, "master")}, ${count(info.keys, "key")}, ${
+  return `${count(masters.length, "master")}, ${count(info.keys, "key")}, ${
     megabytes(bytes)
   }`;
 }

@@ -10,13 +10,13 @@ import { count } from "../../common/words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
 import type { Finding } from "../finding.ts";
-import { tellFindings } from "../findings.ts";
+import { cutoverProblem, tellFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import { isWaived, type MovingOptions, type Risk } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
 import { passReceipts } from "../receipts.ts";
 import { SwitchError } from "../switch.ts";
-import { checkClusters, checkMaps } from "./checks.ts";
+import { checkClusterCutover, checkClusters, checkMaps } from "./checks.ts";
 import { Cluster } from "../../common/cluster/cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { checkCompactions } from "./compactions.ts";
@@ -26,7 +26,7 @@ import {
   clusterSizeText,
   databasesOf,
 } from "./facts.ts";
-import { unfence, unfenced } from "./fence.ts";
+import { unfence } from "./fence.ts";
 import { ClusterFigures } from "./figures.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
 import { ClusterProgress, type ShardFigures } from "./progress.ts";
@@ -110,13 +110,11 @@ class ClusterMove {
     screen.line(`Old: ${oldFacts.name}, ${clusterSizeText(oldFacts)}`);
     screen.line(`New: ${newFacts.name}, ${clusterSizeText(newFacts)}`);
     const others = await to.ask(to.map.masters, isFollowed);
-    if ([...others.values()].includes(true)) return await this.#giveOrder();
+    if ([...others.values()].includes(true)) {
+      return await this.#giveOrder(oldFacts, newFacts);
+    }
     const findings = [
-      ...checkClusters(
-        oldFacts,
-        { ...newFacts, settings: unfenced(newFacts.settings) },
-        this.#options,
-      ),
+      ...checkClusters(oldFacts, newFacts, this.#options),
       ...from.isSingle && !to.isSingle
         ? [
           ...await checkCompactions(this.#parts.open, from.endpoint, oldFacts),
@@ -136,7 +134,10 @@ class ClusterMove {
   }
 
   /** Another run follows, which can switch. */
-  async #giveOrder(): Promise<number> {
+  async #giveOrder(
+    oldFacts: ClusterFacts,
+    newFacts: ClusterFacts,
+  ): Promise<number> {
     const { screen, open, connect, clock } = this.#parts;
     const { isSwitching, holdMs, to } = this.#options;
     if (!isSwitching) {
@@ -145,6 +146,9 @@ class ClusterMove {
       );
       return EXIT.checkFailed;
     }
+    const findings = checkClusterCutover(oldFacts, newFacts, this.#options);
+    const exitCode = tellFindings(screen, findings, this.#options);
+    if (exitCode !== undefined) return exitCode;
     screen.line(
       "Another aikv-follow process is already replicating to this cluster; asking it to perform the cutover.",
     );
@@ -228,6 +232,8 @@ class ClusterMove {
       const text = inSyncText(shards);
       if (isSwitching) {
         screen.line(text);
+        const problem = await this.#cutoverProblem();
+        if (problem !== undefined) throw new SwitchError(problem);
         return await this.#switch(copy, holdMs, (line) => screen.line(line));
       }
       const problem = await this.#compareIndexes() ??
@@ -237,15 +243,28 @@ class ClusterMove {
         if (endsInSync) return EXIT.notSwitched;
         continue;
       }
-      screen.line(
-        `${text} It is safe to switch: leave this process running, and run the same command with --switch.`,
-      );
+      const advice = await this.#cutoverProblem() ??
+        "It is safe to switch: leave this process running, and run the same command with --switch.";
+      screen.line(`${text} ${advice}`);
       if (endsInSync) return EXIT.done;
     }
     screen.line(
       "Replication to the new cluster has stopped. To start over, add --replace.",
     );
     return wasInSync ? EXIT.done : EXIT.interrupted;
+  }
+
+  /** Repeats the checks of users, settings and kinds of data. Resolves to the reason not to switch. */
+  async #cutoverProblem(): Promise<string | undefined> {
+    try {
+      const from = await clusterFactsOf(this.#from, []);
+      const to = await clusterFactsOf(this.#to, []);
+      const findings = checkClusterCutover(from, to, this.#options);
+      return cutoverProblem(findings, this.#options);
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      return error.message;
+    }
   }
 
   /** Any master knows the indexes of its whole cluster. Resolves to the reason not to switch. */

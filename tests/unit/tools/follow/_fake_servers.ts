@@ -39,7 +39,7 @@ export class FakeClock implements Clock {
 export class FakeServer {
   /** Commands that came, INFO left out. */
   readonly commands: string[] = [];
-  readonly settings = new Map<string, string>();
+  readonly settings = new Map([["databases", "16"]]);
   /** More lines of INFO. */
   extra: readonly string[] = [];
   version = "7.0.15";
@@ -121,7 +121,7 @@ export class FakeServer {
     if (command === "MULTI") this.#queue = [];
     else if (command === "CONFIG GET *") {
       return [...this.settings].flat().map((text) => toBytes(text));
-    } else if (command === "ACL LIST") return [];
+    } else if (command === "ACL LIST") return [toBytes("user default on")];
     else if (command.startsWith("CONFIG SET")) {
       for (let i = 2; i < args.length; i += 2) {
         this.settings.set(args[i], args[i + 1]);

@@ -1,6 +1,7 @@
 import { strict as assert } from "node:assert";
 import { check } from "../../../../src/tools/follow/checks.ts";
 import type { ServerFacts } from "../../../../src/tools/follow/facts.ts";
+import { cutoverProblem } from "../../../../src/tools/follow/findings.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
 import { Info } from "../../../../src/tools/common/server.ts";
 
@@ -25,8 +26,8 @@ function factsOf(base: readonly string[], stated: Stated): ServerFacts {
   return {
     // The first of two lines with the same name would lose.
     info: new Info([...base, ...stated.info ?? []].join("\r\n")),
-    settings: new Map(Object.entries(stated.settings ?? {})),
-    users: stated.users ?? [],
+    settings: new Map(Object.entries(stated.settings ?? { port: "6379" })),
+    users: stated.users ?? ["user default on"],
     refusals: new Map(Object.entries(stated.refusals ?? {})),
     sentinels: stated.sentinels ?? 0,
     lacksEval: stated.lacksEval,
@@ -118,7 +119,6 @@ Deno.test("an address that only this machine knows is refused for the old server
 
 Deno.test("data that may not fit are a risk, by AiKv's memory or by maxmemory", () => {
   const large = { info: [`used_memory:${5 * 2 ** 30}`] };
-  assertFound(found(large, {}), /^risk: .*5,120\.0 MB.*--storage-engine lsm/);
   assert.deepEqual(
     found(large, { settings: { "storage-engine": "lsm" } }),
     [],
@@ -127,6 +127,10 @@ Deno.test("data that may not fit are a risk, by AiKv's memory or by maxmemory", 
     info: [`aikv_maxmemory_effective:${gibibytes * 2 ** 30}`],
   });
   assert.deepEqual(found(large, holding(6)), []);
+  assertFound(
+    found(large, holding(3)),
+    /^risk: .*5,120\.0 MB.*--storage-engine lsm/,
+  );
   assertFound(
     found(large, holding(2)),
     /only 2,048\.0 MB\. Give it more memory/,
@@ -188,7 +192,10 @@ Deno.test("on the way back, documents become strings and fields that expire need
   const documents = { info: ["json_documents:2"] };
   assertFound(found(documents, {}, "", back), /^loss: 2 JSON documents/);
   const onDisk = { info: ["lsm_file_bytes:100"] };
-  assertFound(found(onDisk, {}, "", back), /^loss: JSON documents, if/);
+  assert.match(
+    found(onDisk, {}, "", back).join("\n"),
+    /^loss: JSON documents, if any.*\nloss: stream producers.*, if any.*$/,
+  );
   const old = { info: ["redis_version:6.2.14"] };
   assertFound(found({}, old, "", back), /^stop: .*6\.2\.14 cannot read/);
   const fields = { info: ["db0:keys=9,expires=0,avg_ttl=0,subexpiry=2"] };
@@ -275,5 +282,68 @@ Deno.test("defaults of Redis's modules that differ are a risk, and those of an A
   assertFound(
     found(from, to, "", [[...AIKV, "run_id:old"], AIKV]),
     /^copy: cf-initial-size/,
+  );
+});
+
+function preventsCutover(from: Stated, to: Stated): boolean {
+  const options = parseOptions(["--from", "a", "--to", "b"], () => undefined);
+  const findings = check(factsOf(REDIS, from), factsOf(AIKV, to), options);
+  return cutoverProblem(findings, options) !== undefined;
+}
+
+Deno.test("a setting prevents the cutover if its difference loses data or changes results", () => {
+  for (
+    const [name, old, fresh, expected] of [
+      ["notify-keyspace-events", "xE", "", true],
+      ["notify-keyspace-events", "AE", "xE", true],
+      ["notify-keyspace-events", "xE", "AKE", false],
+      ["maxmemory-policy", "noeviction", "allkeys-lru", true],
+      ["appendonly", "yes", "no", true],
+      ["appendonly", "no", "yes", false],
+      ["appendfsync", "always", "everysec", true],
+      ["appendfsync", "no", "everysec", false],
+      ["save", "60 1", "", true],
+      ["min-replicas-to-write", "1", "0", true],
+      ["stream-idmp-duration", "500", "100", true],
+      ["search-default-dialect", "2", "1", true],
+      ["maxclients", "20000", "10000", false],
+    ] as const
+  ) {
+    const [from, to] = [old, fresh].map((value) => ({
+      settings: { [name]: value },
+    }));
+    assert.equal(preventsCutover(from, to), expected, `${name} ${old}`);
+  }
+  assert(preventsCutover({ settings: {} }, {}), "CONFIG GET is refused");
+});
+
+Deno.test("a user of the same name prevents the cutover unless it is a copy", () => {
+  const app = "user app on #a ~x ~y &c (%R~z)";
+  for (
+    const [copy, expected] of [
+      [
+        "user app on sanitize-payload #b #a ~y ~x resetchannels &c (%R~z)",
+        false,
+      ],
+      ["user app off #a ~x ~y &c (%R~z)", true],
+      ["user app on #b ~x ~y &c (%R~z)", true],
+      ["user app on nopass ~x ~y &c (%R~z)", true],
+      ["user app on #a ~* &c (%R~z)", true],
+      ["user app on #a ~x ~y &* (%R~z)", true],
+      ["user app on #a ~x ~y &c (~z)", true],
+    ] as const
+  ) {
+    assert.equal(
+      preventsCutover({ users: [app] }, { users: [copy] }),
+      expected,
+      copy,
+    );
+  }
+  assert(preventsCutover({ users: [] }, {}), "ACL LIST is refused");
+  // The operator authenticates with the new password of `default`.
+  assert(
+    !preventsCutover({ users: ["user default on #a"] }, {
+      users: ["user default on #b"],
+    }),
   );
 });

@@ -16,16 +16,14 @@ const AIKV = "redis_version:7.4.0\r\naikv_version:1.0.0";
 
 function factsOf(...texts: readonly string[]): ClusterFacts {
   const infos = texts.map((text) => new Info(text));
-  return {
-    info: sumOf(infos),
-    infos,
-    settings: new Map(),
-    users: [],
+  const masters = infos.map((info) => ({
+    info,
+    settings: new Map([["databases", "16"]]),
+    users: ["user default on"],
     refusals: new Map(),
     sentinels: 0,
-    name: "",
-    masterCount: infos.length,
-  };
+  }));
+  return { ...masters[0], info: sumOf(infos), name: "", masters };
 }
 
 function found(
@@ -93,4 +91,19 @@ Deno.test("a Valkey cluster takes as many databases as it is configured for", ()
   });
   assert.deepEqual(found(from, valkey("4")), []);
   assert.match(found(from, valkey("3"))[0], /^stop: .*database 3/);
+});
+
+Deno.test("every master of the new cluster needs the users", () => {
+  const withUser = (facts: ClusterFacts, count: number): ClusterFacts => {
+    const users = [...facts.users, "user app on"];
+    const masters = facts.masters.map((one, at) =>
+      at < count ? { ...one, users } : one
+    );
+    return { ...facts, users, masters };
+  };
+  const from = withUser(factsOf(AIKV), 1);
+  assert.deepEqual(found(from, withUser(factsOf(REDIS, REDIS), 1)), [
+    "copy: ACL users missing on the new cluster: app",
+  ]);
+  assert.deepEqual(found(from, withUser(factsOf(REDIS, REDIS), 2)), []);
 });
