@@ -5,7 +5,8 @@
  */
 import { bufferLength, bufferSpare } from "../base/buffer";
 import { memoryDirty } from "../base/decay";
-import { usedBytes } from "../base/memory";
+import { temporaryBytes, usedBytes } from "../base/memory";
+import { coldOn } from "../keyspace/cold";
 import { coldDropSurplus } from "../keyspace/cold_surplus_drop";
 import { effectsJoinDeletions } from "../keyspace/effects_join";
 import { effectsAreLarge, effectsBytes, effectsSpare } from "../keyspace/effects_log";
@@ -49,7 +50,9 @@ export function scriptMemoryBegin(): void {
   stepBytes = STEP_BYTES_MIN;
   releasedAtBytes = <i64>usedBytes();
   dirtyBytes = memoryDirty();
-  limitBytes = memoryMax == 0 ? i64.MAX_VALUE : max<i64>(<i64>memoryMax, startBytes) + OVERDRAFT_BYTES;
+  // Above a store, memory beyond the limit is what a transaction holds, so its scripts share one overdraft.
+  const baseBytes = coldOn ? min<i64>(startBytes, <i64>(memoryMax + temporaryBytes)) : startBytes;
+  limitBytes = memoryMax == 0 ? i64.MAX_VALUE : max<i64>(<i64>memoryMax, baseBytes) + OVERDRAFT_BYTES;
 }
 
 /** Steps grow with the log, so all compactions together cost a constant per record. */

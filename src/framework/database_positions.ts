@@ -59,7 +59,7 @@ function named(
  * current frame, if any.
  */
 export function databaseBehind(
-  { queueDb }: Client,
+  { queueDb }: Pick<Client, "queueDb">,
   entry: CommandEntry,
   { core, config }: Services,
 ): number | undefined {

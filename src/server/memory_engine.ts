@@ -28,6 +28,7 @@ export const MEMORY_ENGINE: Engine = {
   afterMiss: () => assert.fail("a key in memory has missed the disk"),
   add: () => assert.fail("a client waits for a checkpoint without a store"),
   listKeys: (call, replyNow) => replyNow(call),
+  evictBetweenCommands: () => {},
   churn: () => {},
   fetchOverdue: () => false,
   cron: () => false,

@@ -97,6 +97,7 @@ function runQueue(call: Call, start: number): void {
       call.reply.error(errors.OUT_OF_MEMORY);
       continue;
     }
+    services.engine.evictBetweenCommands();
     services.executor.executeQueued(client, entry);
     if (!client.isBlocked) continue;
     x.framePop();

@@ -11,10 +11,12 @@ import {
   EVICT_LFU as LFU,
   EVICT_LRU as LRU,
   EVICT_RANDOM as RANDOM,
+  REPLY_ROOM_BYTES_MIN as ROOM_BYTES,
 } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
+import { TOO_MANY_COLD_KEYS } from "../../framework/errors.ts";
 import type { Engine } from "../../framework/services.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 import {
@@ -24,6 +26,7 @@ import {
   type StorageEngine,
   usesPolicy,
 } from "../../keyspace/mod.ts";
+import type { Verdict } from "../../server/execution/admission_rule.ts";
 import type { Server } from "../../server/server.ts";
 import {
   BackgroundSave,
@@ -39,6 +42,7 @@ import { DiskLimit } from "./disk_limit.ts";
 import type { LsmFigures } from "./figures.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
 import { Reclaimer } from "./lsm_reclaim.ts";
+import { weighTransaction } from "./lsm_transaction.ts";
 import {
   batchBytes,
   type Budget,
@@ -70,8 +74,14 @@ const GRAVES_DATA_SHARE = 1 / 4;
 const GRAVES_OVERHEAD = 2;
 /** Share of the memory for data that dirty pages may take before a checkpoint. */
 const DIRTY_PAGES_SHARE = 1 / 3;
-/** Share by which one command may exceed the memory for data before it evicts pages itself. */
+/** Share by which one command may exceed the memory for data before it evicts pages itself, and its bound. */
 const COMMAND_SHARE = 1 / 8;
+const COMMAND_BYTES_MAX = 32 * 1024 * 1024;
+/** A value that is not paged takes about so many times the paging threshold at most, or its default. */
+const WHOLE_VALUE_FACTOR = 32;
+const PAGING_THRESHOLD_MIN = 16 * 1024;
+/** The checkpoints that a transaction waits for, while other writers may fill the memory again. */
+const TRANSACTION_STALLS_MAX = 3;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
@@ -85,6 +95,11 @@ const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
  * one. With the cache's header it just fits a block of the allocator.
  */
 const BLOCK_BYTES = 4 * 1024 - 32;
+
+/** The bytes by which one command may exceed the memory for data. */
+function commandBytes(memoryMax: number): number {
+  return Math.min(memoryMax * COMMAND_SHARE, COMMAND_BYTES_MAX);
+}
 
 export interface EngineOptions {
   /** For the order of keys, if the store is new: 16 hexadecimal digits. */
@@ -109,6 +124,8 @@ export class LsmEngine implements StorageEngine, Engine {
   readonly #reclaimer: Reclaimer;
   /** Clients whose command waits until there is room. */
   readonly #stalled = new WaitQueue("memory");
+  /** How often the EXEC of a client has waited for room. */
+  readonly #transactionStalls = new WeakMap<Client, number>();
   memoryMax = 0;
   indexBytesMax = 0;
   #evicted = 0;
@@ -314,7 +331,8 @@ export class LsmEngine implements StorageEngine, Engine {
     const { lsmChurn, lsmPagingThreshold } = this.#storage.options;
     x.pagesConfigure(lsmChurn ? 0 : lsmPagingThreshold, lsmChurn ? 1 : 0);
     const bytes = lsmChurn ? 0 : this.memoryMax;
-    x.pagesSetBudget(bytes * (1 + COMMAND_SHARE), bytes * COMMAND_SHARE);
+    const extraBytes = commandBytes(bytes);
+    x.pagesSetBudget(bytes + extraBytes, extraBytes);
   }
 
   // -------------------------------------------------------------- checkpoints
@@ -488,6 +506,38 @@ export class LsmEngine implements StorageEngine, Engine {
       misses = 0;
     }
     return false;
+  }
+
+  evictBetweenCommands(): void {
+    this.#evictAtRandom(this.memoryMax + commandBytes(this.memoryMax));
+  }
+
+  /**
+   * Makes room for the keys that a client's transaction changes. They may take the memory for
+   * data, and the least budget of a command. Returns the error, or this if it has to wait.
+   */
+  admitTransaction(client: Client, exec: CommandEntry): Verdict {
+    const server = this.#server;
+    const threshold = this.#storage.options.lsmPagingThreshold;
+    const valueBytesMax = WHOLE_VALUE_FACTOR *
+      Math.max(threshold, PAGING_THRESHOLD_MIN);
+    if (client.queue.length * valueBytesMax <= ROOM_BYTES) return undefined;
+    const stalls = this.#transactionStalls.get(client) ?? 0;
+    this.#transactionStalls.delete(client);
+    const bytesMax = this.memoryMax + ROOM_BYTES;
+    const held = weighTransaction(server, client, exec, bytesMax);
+    const neededBytes = server.core.x.memoryCounted() + held.coldBytes;
+    if (held.coldBytes === 0 || neededBytes <= bytesMax) return undefined;
+    if (held.totalBytes > bytesMax) return TOO_MANY_COLD_KEYS;
+    // Its own keys may be among those that leave.
+    const othersMax = bytesMax - held.totalBytes;
+    const result = this.evict(server.config.values, () => false, othersMax);
+    if (result === "ok") return undefined;
+    if (result === "fail" || stalls === TRANSACTION_STALLS_MAX) {
+      return TOO_MANY_COLD_KEYS;
+    }
+    this.#transactionStalls.set(client, stalls + 1);
+    return this;
   }
 
   coldKeysOf(

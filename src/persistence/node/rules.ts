@@ -253,5 +253,15 @@ export function engineRules(
       isInForce: () => storage.engine?.prefetch.closesLane === true,
       closesLane: "scripts",
     },
+    {
+      name: "memory for the keys of a transaction",
+      phase: "reads",
+      isInForce: hasEngine,
+      concerns: ({ traits }) => traits.runsQueue,
+      load: (client, entry) =>
+        client.multiFailed || client.isDirtyCas
+          ? undefined
+          : storage.engine!.admitTransaction(client, entry),
+    },
   ];
 }
