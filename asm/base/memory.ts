@@ -553,6 +553,20 @@ export function free(ptr: u32): void {
   else if (load<u8>(entry, 1) == RUN_TEMPORARY) temporaryBytes -= <u64>pages << PAGE_SHIFT;
 }
 
+/** Frees the first bytes of a longer buffer, which must be whole pages. Returns the block that is left. */
+export function freeFront(ptr: u32, bytes: u32): u32 {
+  const entry = info(ptr >> PAGE_SHIFT);
+  const pages = bytes >> PAGE_SHIFT;
+  if (load<u8>(entry) != KIND_RUN || load<u8>(entry, 1) != 0 || pages >= load<u32>(entry, 4)) unreachable();
+  const rest = info((ptr >> PAGE_SHIFT) + pages);
+  store<u8>(rest, KIND_RUN);
+  store<u8>(rest, 0, 1);
+  store<u32>(rest, load<u32>(entry, 4) - pages, 4);
+  store<u32>(entry, pages, 4);
+  free(ptr);
+  return ptr + bytes;
+}
+
 /** Marks a buffer as temporary, or takes the mark off. Only a run can have it. */
 export function memoryMarkTemporary(ptr: u32, isTemporary: bool): void {
   const entry = info(ptr >> PAGE_SHIFT);

@@ -213,8 +213,8 @@ export function put64(address: u32, value: u64): void {
   store<u64>(address, value);
 }
 
-/** Records that `undoHasWord` looks at. */
-const RECENT_RECORDS: u32 = 4;
+/** Records that `undoHasWord` looks at: more than the words that one change of a paged value logs. */
+const RECENT_RECORDS: u32 = 12;
 
 /** Whether one of the last records, after the latest mark, has the word at an address. */
 export function undoHasWord(address: u32): bool {

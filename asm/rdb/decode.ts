@@ -10,6 +10,7 @@ import { NO_TYPE, operationsOf, typeOfModule, typeOfRdbType } from "../types/tab
 import { valueFree } from "../types/value";
 import { readLength } from "./input";
 import { RDB_MODULE, RDB_MODULE_2 } from "./layout";
+import { longTextDrop } from "./long_text";
 import { moduleVersion } from "./module_id";
 import { problem, PROBLEM_MODULE_VALUE, PROBLEM_TYPE, problemNoteAbout } from "./problem";
 
@@ -76,13 +77,14 @@ export function decodedTakeAux(): void {
 
 /** Whether the value last decoded is the text of a document, which the host must store. */
 export function decodedIsDocument(): bool {
-  return isDocumentTag(decodedType);
+  return isDocumentTag(decodedType) && decodedPtr == 0;
 }
 
 /** Frees the value last decoded. */
 export function decodedDrop(): void {
   if (decodedPtr != 0) valueFree(decodedType, decodedEncoding, decodedPtr);
   decodedPtr = 0;
+  longTextDrop();
 }
 
 /** The value last decoded is somebody's now. */

@@ -17,6 +17,7 @@ import {
   decodedType,
 } from "./decode";
 import { textLength, textPtr } from "./input";
+import { longTextDrop } from "./long_text";
 import { PROBLEM_MEMORY, problemNote } from "./problem";
 
 /**
@@ -30,13 +31,14 @@ export function decodedStore(
   whenMs: i64,
 ): u32 {
   const entry = storeValue(db, key, keyLength, whenMs);
+  longTextDrop();
   if (entry == 0) problemNote(PROBLEM_MEMORY);
   return entry;
 }
 
 function storeValue(db: u32, key: u32, keyLength: u32, whenMs: i64): u32 {
   if (INVARIANTS) if (decodedIsDocument()) unreachable();
-  if (decodedType == STRING_TAG) {
+  if (decodedType == STRING_TAG && decodedPtr == 0) {
     return whenMs == 0
       ? stringSet(db, key, keyLength, textPtr, textLength, false)
       : stringSetExpiring(db, key, keyLength, textPtr, textLength, whenMs);

@@ -11,7 +11,6 @@ import { nowMs, setAccess } from "../keyspace/clock";
 import { coldOn } from "../keyspace/cold";
 import { databaseKeys, databasesCount } from "../keyspace/database";
 import { effectArgument, effectBegin, effectEnd, effectsRecording } from "../keyspace/effects_log";
-import { valuePtr } from "../keyspace/entry";
 import { setExpiry } from "../keyspace/expiry";
 import { find } from "../keyspace/keyspace";
 import { touched } from "../keyspace/touched";
@@ -70,15 +69,16 @@ import {
   partsStore,
   piecesAbandon,
   piecesAreAtTrailer,
-  piecesAreOfDocument,
   piecesAreParts,
   piecesClose,
   piecesOpen,
+  piecesOpenText,
   piecesRead,
   piecesStore,
   piecesUnread,
   trailerStore,
 } from "./load_pieces";
+import { longTextDrop } from "./long_text";
 import { wholeBytesMax } from "./module_loading";
 import { isDivisible, measureReset, takeLongModuleValue } from "./measure";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
@@ -119,13 +119,11 @@ export const LOAD_FUNCTION_PARTS: u32 = 9;
 
 /** The stream at `loadName…` is loaded, but was not as the file said. */
 export const LOAD_RECOUNTED: u32 = 10;
-/** A piece of the text of a document at `rdbText…`, which the host is to add to `loadPages`. */
-export const LOAD_DOCUMENT_PIECE: u32 = 11;
 /**
  * A vector set has been consumed up to a long matrix, which the host is to skip (`matrixSkip`).
  * It is then read again: `loadParts…`, an empty string, and what follows the matrix.
  */
-export const LOAD_MATRIX: u32 = 12;
+export const LOAD_MATRIX: u32 = 11;
 
 /** Results of `readRecord` alone: the name of a key follows, of `keyType` or blessed. */
 export const RECORD_KEY: u32 = 254;
@@ -153,8 +151,6 @@ let isUnpaged: bool = false;
 let parts: u32 = 0;
 let partsLength: u32 = 0;
 let moduleType: u64 = 0;
-/** The entry of LOAD_DOCUMENT_PIECE. */
-let documentEntry: u32 = 0;
 
 /** The key being read, or the name of an AUX field: what follows may overwrite where it stood. */
 let name: u32 = 0;
@@ -249,6 +245,7 @@ export function loadAbandon(): void {
 /** Gives back what loading took. */
 export function loadEnd(): void {
   inputEnd();
+  longTextDrop();
   tierExpectNothing();
   templatesDrop();
   forgetConsumerTimes();
@@ -377,7 +374,7 @@ function readKey(type: u32): u32 {
     if (problem != 0) return LOAD_BAD;
   }
   // Otherwise the record would be held beside the value.
-  isUnpaged = isLong && !isSegmented && !isDivisible(type) && piecesOpen(type, wholeBytesMax());
+  isUnpaged = !isSegmented && (piecesOpenText(type) || isLong && !isDivisible(type) && piecesOpen(type, wholeBytesMax()));
   if (isUnpaged) return LOAD_MORE;
   if (problem != 0 || !decodeValue(type)) {
     return problem == PROBLEM_EMPTY ? LOAD_EMPTY : LOAD_BAD;
@@ -427,18 +424,7 @@ function readPiece(): u32 {
   else if (piecesAreAtTrailer() && !isSkipped) entry = trailerStore(db, name, nameLength);
   else if (piecesRead() && !isSkipped) entry = piecesStore(db, name, nameLength);
   if (problem != 0) return LOAD_BAD;
-  documentEntry = entry;
-  if (piecesAreOfDocument() && !isSkipped) return LOAD_DOCUMENT_PIECE;
   return piecesUnread != 0 ? LOAD_BUSY : endPieces(entry);
-}
-
-export function loadPages(): u32 {
-  return valuePtr(documentEntry);
-}
-
-/** The host has added the last piece of a document; false when out of memory. */
-export function loadedPages(): bool {
-  return endPieces(documentEntry) != LOAD_BAD;
 }
 
 function endPieces(entry: u32): u32 {

@@ -23,6 +23,7 @@ import { entryFreeValue } from "../keyspace/entry_value";
 import { fieldExpiresArrive, fieldExpiresRoom } from "../keyspace/field_expires";
 import { dropEntry, find } from "../keyspace/keyspace";
 import { changed } from "../keyspace/touched";
+import { undoOpen } from "../keyspace/undo";
 import { atOnce } from "../paged/absorption";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
@@ -47,26 +48,30 @@ import {
   readLength,
   textLength,
   textPtr,
-  textSet,
   wantedEnd,
 } from "./input";
 import { RDB_ARRAY, RDB_JSON, RDB_MODULE_2, RDB_STRING } from "./layout";
+import { longTextBytes } from "./long_text";
 import { hasTrailer, measure, measureNothing, measureReset, measureTrailer, passElement, passPrefix } from "./measure";
 import { expectMemory } from "./module_checks";
 import { moduleVersion } from "./module_id";
 import {
   fileLoading,
   hasParts,
+  hostDocumentPiece,
   loadingClose,
   loadingEnd,
   loadingIntoPages,
   loadingOpen,
+  loadingOpenLongText,
   loadingStep,
   moduleValueExceeds,
+  splitBytes,
 } from "./module_loading";
 import {
   problem,
   PROBLEM_EMPTY,
+  PROBLEM_JSON,
   PROBLEM_LENGTH,
   PROBLEM_MEMORY,
   PROBLEM_PIECES,
@@ -165,7 +170,7 @@ function isText(): bool {
 }
 
 /** Whether the pieces are the text of a document, which the host adds to the value that `piecesStore` makes. */
-export function piecesAreOfDocument(): bool {
+function piecesAreOfDocument(): bool {
   return rdbType == RDB_JSON;
 }
 
@@ -189,6 +194,7 @@ export function expectDocument(): void {
 
 /** Reads a module's ID; 1 if the value that follows is long and has parts, else 0. */
 function beginModule(bytesMax: u64): u64 {
+  if (loadingOpenLongText(fileLoading, RDB_MODULE_2, splitBytes(), u64.MAX_VALUE)) return 1;
   const id = readLength();
   if (!hasParts(typeOfModule(id)) || !moduleValueExceeds(bytesMax)) return 0;
   loadingOpen(fileLoading, <u32>typeOfModule(id), moduleVersion(id));
@@ -215,6 +221,13 @@ export function piecesOpen(type: u32, bytesMax: u64): bool {
   if (problem != PROBLEM_SHORT) problemReset();
   inputResume(place);
   return false;
+}
+
+/** Begins to read a long string or document for `partsDecode`. If none follows, the input stays where it is. */
+export function piecesOpenText(type: u32): bool {
+  if (undoOpen || !loadingOpenLongText(fileLoading, type, longTextBytes(), u64.MAX_VALUE)) return false;
+  piecesUnread = 1;
+  return true;
 }
 
 // --------------------------------------------------------------------- reading
@@ -331,7 +344,9 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     if (isStored) changed(db, entry);
     const paged = isStored ? valuePtr(entry) : operations.create();
     if (isStream) addToStream(pagedRest(paged));
-    else if (!piecesAreOfDocument() && !operations.absorb(paged, piece, atOnce())) problemNote(PROBLEM_PIECES);
+    else if (piecesAreOfDocument()) {
+      if (!hostDocumentPiece(paged, valuePtr(piece), load<u32>(entryBody(piece), 4), !isStored, piecesUnread == 0)) problemNote(PROBLEM_JSON);
+    } else if (!operations.absorb(paged, piece, atOnce())) problemNote(PROBLEM_PIECES);
     if (!isStored) {
       entry = collectionStore(db, key, keyLength, tag, ENCODING_PAGED, paged);
       isStored = entry != 0;
@@ -341,7 +356,6 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     else problemNote(PROBLEM_MEMORY);
   }
   inputResume(place);
-  if (isText()) textSet(load<u32>(entryBody(piece)), load<u32>(entryBody(piece), 4));
   return problem == 0 ? entry : 0;
 }
 

@@ -86,8 +86,9 @@ import {
   RDB_ZSET_LISTPACK,
   RDB_ZSET_ZIPLIST,
 } from "./layout";
+import { longTextBytes } from "./long_text";
 import { skipModulePart } from "./module_data";
-import { hasParts, wholeBytesMax } from "./module_loading";
+import { hasParts, isTextType, wholeBytesMax } from "./module_loading";
 import { problem, PROBLEM_SHORT, problemReset } from "./problem";
 
 const START = "?";
@@ -368,6 +369,7 @@ export function loadIsWhole(ptr: u32, length: u32): bool {
   const mayDivide = !isCut && isDivisible(rdbType);
   if (isShort) wanted = <f64>(wantedEnd - <u64>ptr);
   problemReset();
+  if (next > 0 && !isCut && !undoOpen && wanted > <f64>longTextBytes() && isTextType(rdbType, moduleType)) return true;
   if (rdbType == RDB_MODULE_2) {
     if (!isShort || isCut || !hasParts(typeOfModule(moduleType))) return !isShort;
     isLongModuleValue = wanted > <f64>wholeBytesMax() && !undoOpen;

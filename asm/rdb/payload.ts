@@ -27,19 +27,29 @@ import {
   decodedDrop,
   decodedEnd,
   decodedIsDocument,
-  decodedType,
   decodeValue,
   isValueType,
 } from "./decode";
 import { decodedStore } from "./decode_store";
 import { numberFrom } from "./dialect";
-import { at, inputBegin, inputBeginPaged, inputEnd, inputLeft, readByte } from "./input";
+import { at, inputBegin, inputBeginPaged, inputEnd, left, readByte } from "./input";
 import { OPCODE_KEY_META, RDB_MODULE_2, RDB_VERSION_MAX, RDB_VERSION_VALKEY, RDB_VERSION_VALKEY_MAX } from "./layout";
+import { longTextBytes } from "./long_text";
 import { canMeasure, measurePayload } from "./measure";
 import { expectMemory } from "./module_checks";
 import { NO_CLASS, skipKeyMetadata } from "./module_data";
 import { moduleVersion } from "./module_id";
-import { hasParts, loadingEnd, loadingIntoPages, loadingOpen, loadingStep, payloadLoading } from "./module_loading";
+import {
+  hasParts,
+  isTextType,
+  loadingEnd,
+  loadingIntoPages,
+  loadingOpen,
+  loadingOpenLongText,
+  loadingOpenText,
+  loadingStep,
+  payloadLoading,
+} from "./module_loading";
 import {
   problem,
   PROBLEM_KEY_META,
@@ -96,6 +106,18 @@ export function restoreDecodeSegments(count: u32, ptr: u32, length: u32, version
   return decodeInput(isValkeyVersion(version));
 }
 
+function decodeText(): bool {
+  decodedBegin(payloadLoading.tag);
+  readParts();
+  return decodedEnd(loadingEnd(payloadLoading));
+}
+
+function readParts(): void {
+  const wasOpen = undoSuspend();
+  while (loadingStep(payloadLoading));
+  undoResume(wasOpen);
+}
+
 function decodeInput(isValkey: bool): bool {
   let type = numberFrom(isValkey, readByte());
   if (type == OPCODE_KEY_META) {
@@ -106,55 +128,67 @@ function decodeInput(isValkey: bool): bool {
   // The templates of a file that is being loaded meanwhile are not the payload's.
   if (isTemplateReference(type)) problemNote(PROBLEM_TEMPLATE);
   if (problem == 0) {
-    if (decodeValue(type)) return true;
+    if (loadingOpenLongText(payloadLoading, type, longTextBytes(), <u64>left()) ? decodeText() : decodeValue(type)) return true;
     decodedDrop();
   }
   inputEnd();
   return false;
 }
 
-// A long value of a module is decoded into pages while its payload passes by.
+// A long text, or a module's value that is paged, is decoded while its payload passes by.
 
-/** The bytes that have arrived, and are not decoded yet. */
+/** The bytes that have arrived, and are neither decoded nor in a segment yet. */
 const arrived: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 /** The type's byte, and the module's ID. */
-const PARTS_HEAD_BYTES: u32 = 10;
+const MODULE_HEAD_BYTES: u32 = 10;
 
-/** The module ID of a payload that begins with these bytes, if it is decoded in parts; else 0. */
-export function payloadPartsId(ptr: u32, length: u32): u64 {
-  if (pagingBytes == Infinity || length < PARTS_HEAD_BYTES || load<u16>(ptr) != (0x8100 | RDB_MODULE_2)) return 0;
-  const id = bswap<u64>(load<u64>(ptr, 2));
-  return hasParts(typeOfModule(id)) ? id : 0;
-}
-
-/** Begins to decode it. `restorePartsEnd` must follow, unless a page throws. */
-export function restorePartsBegin(id: u64): void {
-  problemReset();
-  bufferFree(arrived);
-  decodedBegin(<u32>typeOfModule(id));
-  loadingOpen(payloadLoading, decodedType, moduleVersion(id));
-  const wasOpen = undoSuspend();
-  loadingIntoPages(payloadLoading);
-  undoResume(wasOpen);
-}
-
-/** Decodes what it can with the next bytes, which follow the ID and do not include the footer. */
-export function restorePartsAdd(ptr: u32, length: u32): void {
-  if (payloadLoading.isDone || problem != 0 || !expectMemory(bufferReserve(arrived, length))) return;
+/** Drops the first `spent` bytes that have arrived, and appends others. Returns where all begin; 0 when out of memory. */
+export function payloadAppend(spent: u32, ptr: u32, length: u32): u32 {
+  const kept = bufferLength(arrived) - spent;
+  if (spent != 0) memory.copy(bufferData(arrived), bufferData(arrived) + spent, kept);
+  bufferSetLength(arrived, kept);
+  if (!bufferReserve(arrived, max<u32>(length, 1))) return 0;
   memory.copy(bufferTake(arrived, length), ptr, length);
+  return bufferData(arrived);
+}
+
+/** Frees the bytes that have arrived. */
+export function payloadForget(): void {
+  bufferFree(arrived);
+}
+
+/**
+ * Begins to decode a payload of `totalBytes` in parts, if its first bytes allow that. Returns how
+ * many of them it has read, or else 0. `restorePartsEnd` must follow, unless a page throws.
+ */
+export function restorePartsBegin(ptr: u32, length: u32, totalBytes: f64): u32 {
+  problemReset();
+  const type = <u32>load<u8>(ptr);
+  const isModule = length >= MODULE_HEAD_BYTES && load<u16>(ptr) == (0x8100 | RDB_MODULE_2);
+  const id = isModule ? bswap<u64>(load<u64>(ptr, 2)) : 0;
+  if (isTextType(type, id) && <u64>totalBytes > longTextBytes()) loadingOpenText(payloadLoading, type, id, <u64>totalBytes);
+  else if (pagingBytes != Infinity && hasParts(typeOfModule(id))) {
+    loadingOpen(payloadLoading, <u32>typeOfModule(id), moduleVersion(id));
+    const wasOpen = undoSuspend();
+    loadingIntoPages(payloadLoading);
+    undoResume(wasOpen);
+  } else return 0;
+  decodedBegin(payloadLoading.tag);
+  return isModule ? MODULE_HEAD_BYTES : 1;
+}
+
+/** Decodes what it can with the next bytes, which do not include the footer. */
+export function restorePartsAdd(ptr: u32, length: u32): void {
+  if (payloadLoading.isDone || problem != 0 || !expectMemory(payloadAppend(0, ptr, length) != 0)) return;
   inputBegin(bufferData(arrived), bufferLength(arrived));
-  const wasOpen = undoSuspend();
-  while (loadingStep(payloadLoading));
-  undoResume(wasOpen);
+  readParts();
   if (problem == PROBLEM_SHORT) problemReset();
-  if (at != bufferData(arrived)) memory.copy(bufferData(arrived), at, inputLeft());
-  bufferSetLength(arrived, inputLeft());
+  payloadAppend(at - bufferData(arrived), 0, 0);
 }
 
 /** Ends as `restoreDecode` does. */
 export function restorePartsEnd(): bool {
   if (!payloadLoading.isDone) problemNote(PROBLEM_SHORT);
-  bufferFree(arrived);
   return decodedEnd(loadingEnd(payloadLoading));
 }
 

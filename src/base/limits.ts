@@ -117,8 +117,8 @@ export const WHOLE_VALUE_BYTES_MAX = 1000 * 1024 * 1024;
 /** A chunk of a payload for RESTORE-CHUNKS. It is below every `proto-max-bulk-len`. */
 export const PAYLOAD_CHUNK_BYTES = 256 * 1024;
 
-/** The copies of a payload that RESTORE-CHUNKS may hold besides the value, its list included. */
-export const PAYLOAD_COPIES_MAX = 3;
+/** The copies of a payload that RESTORE-CHUNKS holds with the memory engine: its list, and the value. */
+export const PAYLOAD_COPIES_MAX = 2;
 
 /** Messages a client is given in one turn before its output limit is looked at. */
 export const PUSH_CHECK_BYTES = 1024 * 1024;

@@ -100,7 +100,8 @@ export class LsmCore {
 
   /** A block of the allocator. Throws `RangeError` when out of memory. */
   alloc(bytes: number): number {
-    const ptr = this.x.alloc(bytes);
+    // The module would take the size modulo 2^32.
+    const ptr = bytes < 2 ** 32 ? this.x.alloc(bytes) : 0;
     if (ptr === 0) {
       throw new RangeError(
         `out of memory allocating ${bytes} bytes in the LSM store`,

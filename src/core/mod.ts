@@ -7,6 +7,7 @@
  * view converts it first (`>>> 0`).
  */
 
+import type { SpillPlace } from "../base/spill_file.ts";
 import { latin1FromBytes, writeLatin1 } from "../base/latin1.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
 import { fastExports } from "./fast_exports.ts";
@@ -92,8 +93,18 @@ export class Core {
   spillDeferred:
     | ((ptr: number, length: number, isLast: boolean) => void)
     | undefined = undefined;
+  /** Where the bytes of a long record can wait outside memory. Set by persistence. */
+  spillPlace: SpillPlace | undefined = undefined;
   /** Set while a long record is loaded: gives the address of one of its segments. */
   pageIn: ((segment: number) => number) | undefined = undefined;
+  /** Adds the text of a document that is being loaded to its pages (asm/rdb/module_loading.ts). */
+  documentPiece: (
+    head: number,
+    ptr: number,
+    length: number,
+    isFirst: number,
+    isLast: number,
+  ) => boolean = () => false;
   /** The host's part of the kernel of PUBLISH (asm/commands/lane_keys.ts). */
   publish: (
     db: number,
@@ -182,6 +193,8 @@ export class Core {
           message: number,
           length: number,
         ) => started.core!.publish(db, channel, channelLength, message, length),
+        documentPiece: (...args: Parameters<Core["documentPiece"]>) =>
+          started.core!.documentPiece(...args),
         announceJson: () => started.core!.announceJson(),
         fetch: (key: number, length: number) =>
           started.core!.cold!.fetch(key, length),
@@ -424,6 +437,8 @@ export class Core {
   /** A scratch area of at least this size; 0 when out of memory. */
   scratch(bytes: number): number {
     if (bytes > this.#scratchBytes) {
+      // The core would take the size modulo 2^32.
+      if (bytes >= 2 ** 32) return 0;
       const larger = this.x.resizeTemporary(this.#scratch, bytes);
       if (larger === 0) return 0;
       this.#scratch = larger;

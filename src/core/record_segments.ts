@@ -1,10 +1,13 @@
 /**
- * The beginning of a record that is too long for the core's heap to hold beside its
- * value. It waits in JavaScript's memory, and the core pages it in, one segment at a
- * time (asm/rdb/input.ts).
+ * The beginning of a record that is too long to hold in memory beside its value. It waits
+ * in a temporary file, and the core pages it in, one segment at a time (asm/rdb/input.ts).
  */
 
-import { lengthOf, type Pieces, writePieces } from "../base/pieces.ts";
+import {
+  type SpilledPiece,
+  SpillFile,
+  type SpillPlace,
+} from "../base/spill_file.ts";
 import type { Exports } from "../../wasm/exports.d.ts";
 
 /** The core, as segments use it. */
@@ -12,6 +15,7 @@ interface SegmentCore {
   readonly x: Exports;
   readonly u8: Uint8Array;
   readonly dataView: DataView;
+  readonly spillPlace: SpillPlace | undefined;
   pageIn: ((segment: number) => number) | undefined;
 }
 
@@ -21,24 +25,31 @@ const RESIDENT_MAX = 3;
 /** Segments of one record, each of which ends with a string. */
 export class RecordSegments {
   readonly #core: SegmentCore;
-  #segments: Pieces[] = [];
+  readonly #file: SpillFile;
+  #segments: SpilledPiece[] = [];
+  /** Why a segment could not be read back. */
+  #failure: Error | undefined = undefined;
   /** Addresses in the core by index, the least recently used first. */
   readonly #resident = new Map<number, number>();
 
   constructor(core: SegmentCore) {
     this.#core = core;
+    this.#file = new SpillFile(core.spillPlace);
   }
 
   get count(): number {
     return this.#segments.length;
   }
 
-  /** Takes the next segment, which is outside the core. */
-  add(segment: Pieces): void {
-    this.#segments.push(segment);
+  /** Takes a copy of the next segment. */
+  add(segment: Uint8Array): void {
+    this.#segments.push(this.#file.add(segment));
   }
 
-  /** Lets the core read the segments while `read` runs, and forgets them afterwards. */
+  /**
+   * Lets the core read the segments while `read` runs, and forgets them afterwards. If the file
+   * fails, the core's decoder stops as if memory had run out, and `failure` has the error.
+   */
   lend<Result>(read: () => Result): Result {
     const core = this.#core;
     core.pageIn = (index) => this.#pageIn(index);
@@ -46,10 +57,20 @@ export class RecordSegments {
       return read();
     } finally {
       core.pageIn = undefined;
-      for (const ptr of this.#resident.values()) core.x.free(ptr);
-      this.#resident.clear();
-      this.#segments = [];
+      this.clear();
     }
+  }
+
+  get failure(): Error | undefined {
+    return this.#failure;
+  }
+
+  /** Forgets the segments, and removes their file. */
+  clear(): void {
+    for (const ptr of this.#resident.values()) this.#core.x.free(ptr);
+    this.#resident.clear();
+    this.#segments = [];
+    this.#file.clear();
   }
 
   /** Puts a segment into the core, with its length before it; 0 when out of memory. */
@@ -65,11 +86,18 @@ export class RecordSegments {
         resident.delete(oldest);
       }
       const segment = this.#segments[index];
-      const length = lengthOf(segment);
+      const { length } = segment;
       ptr = core.x.alloc(4 + length) >>> 0;
       if (ptr === 0) return 0;
       core.dataView.setUint32(ptr, length, true);
-      writePieces(segment, core.u8, ptr + 4);
+      try {
+        this.#file.read(segment, core.u8.subarray(ptr + 4, ptr + 4 + length));
+      } catch (error) {
+        // A throw would pass through the decoder, which could not free its value.
+        this.#failure = error as Error;
+        core.x.free(ptr);
+        return 0;
+      }
     }
     resident.set(index, ptr);
     return ptr;

@@ -14,7 +14,7 @@ import {
   TEXT_BYTES_MAX,
   TEXT_DEPTH_MAX,
 } from "./limits.ts";
-import { PagedDocuments, type PieceLoader } from "./paged/documents.ts";
+import { PagedDocuments } from "./paged/documents.ts";
 import { parseStored } from "./parse.ts";
 import { isRefusal, JsonTooLarge } from "./problems.ts";
 import { COMPACT, JsonWriter } from "./serialize.ts";
@@ -299,11 +299,6 @@ export class JsonDocuments {
     } finally {
       this.end();
     }
-  }
-
-  /** A loader for the text of a long document in a file. */
-  pieceLoader(): PieceLoader {
-    return this.#paged.loader();
   }
 
   /** Replaces the whole value of an entry's document. */

@@ -73,7 +73,10 @@ export class JsonWriter {
   begin(format: JsonFormat, work?: JsonWork): void {
     this.#format = format;
     this.#work = work;
-    this.#lengthMax = Math.min(this.#anyLengthMax, work?.bytesLeft ?? Infinity);
+    this.#lengthMax = Math.min(
+      this.#anyLengthMax,
+      work?.replyBytesLeft ?? Infinity,
+    );
     this.#isSorted = false;
     this.#length = 0;
     this.#text = "";

@@ -27,6 +27,8 @@ export class JsonWork {
   #bytesLeft: number;
   /** The part of the budget that only the size of the documents releases. */
   #bytesWithheld = 0;
+  /** The part that paged documents have released, which only a reply may take. */
+  #replyBytes = 0;
   #placesLeft = PLACES_MAX;
   #parsedBytes = 0;
   #levelsLeft = PATH_LEVELS_MAX;
@@ -52,7 +54,7 @@ export class JsonWork {
     this.ambiguity = undefined;
     this.#stepsLeft = isReplay ? Infinity : stepsMax;
     this.#bytesLeft = bytesMax;
-    this.#bytesWithheld = 0;
+    this.#bytesWithheld = this.#replyBytes = 0;
     this.#placesLeft = isReplay ? Infinity : PLACES_MAX;
     this.#levelsLeft = PATH_LEVELS_MAX;
     this.#parsedBytes = 0;
@@ -66,14 +68,18 @@ export class JsonWork {
     this.#bytesLeft = bytes;
   }
 
-  /** The command looks at a document: the larger, the more time and memory it may take. */
-  allow(entry: number, textBytes: number): void {
+  /**
+   * The command looks at a document: the larger, the more time and memory it may take.
+   * A paged one can be far larger than memory, so it allows no more matches.
+   */
+  allow(entry: number, textBytes: number, isPaged = false): void {
     if (this.#allowed?.has(entry)) return;
     (this.#allowed ??= new Set()).add(entry);
     this.allowSteps(textBytes);
     const bytes = Math.min(this.#bytesWithheld, textBytes * BYTES_PER_BYTE);
     this.#bytesWithheld -= bytes;
-    this.#bytesLeft += bytes;
+    if (isPaged) this.#replyBytes += bytes;
+    else this.#bytesLeft += bytes;
   }
 
   /** The command reads so much text. */
@@ -106,6 +112,11 @@ export class JsonWork {
   /** Bytes of V8's heap that may still be taken. */
   get bytesLeft(): number {
     return this.#bytesLeft;
+  }
+
+  /** Bytes that the text of a reply may take. */
+  get replyBytesLeft(): number {
+    return this.#bytesLeft + this.#replyBytes;
   }
 
   /** Takes memory until the command ends. @throws JsonLimitError */

@@ -9,6 +9,13 @@ import {
 } from "../_support/simulation/mod.ts";
 import { limitHeap, restart } from "../_support/simulation/small_heap.ts";
 import { RdbError, RdbLoad } from "../../src/persistence/mod.ts";
+import {
+  file,
+  moduleData,
+  payload,
+  string,
+  stringPart,
+} from "../unit/persistence/rdb/_format.ts";
 import { ENGINES, nodeOf, pipeline } from "../unit/types/suite/_simulated.ts";
 import { filler } from "./_damaged_store.ts";
 import { assertPaged, fillLarge, stateOf } from "./_large_values.ts";
@@ -175,5 +182,58 @@ for (const way of ["an RDB file", "an append-only file", "a full sync"]) {
       await restart(server);
       assert(isPaged(server, "list"));
       assert.equal(await server.digest(), await source.digest());
+    }));
+}
+
+const RDB_JSON = 128;
+
+/** The RDB type and the value of a text, and the command that reads it. */
+const TEXT_FORMS = [
+  (text: string) => [[0], string(text), "GET"] as const,
+  (text: string) => [[RDB_JSON], string(text), "JSON.GET"] as const,
+  (text: string) =>
+    [[7], moduleData("ReJSON-RL", 3, stringPart(text)), "JSON.GET"] as const,
+];
+
+for (const engine of ["memory", "lsm"] as const) {
+  Deno.test(`long strings and documents are read in pieces from files, payloads and chunks (${engine})`, () =>
+    simulate(async (world) => {
+      world.build = "aikv_invariants";
+      const server = await world.start("server", ENGINES[engine]);
+      // A text is long from 32 KiB in this heap, and is split into pages from 128 KiB.
+      limitHeap(server, 32);
+      for (const count of [500, 3000]) {
+        const member = `{"a":"${"x".repeat(80)}\\n"}`;
+        const text = `[${Array(count).fill(member)}]`;
+        for (const form of TEXT_FORMS) {
+          const [type, value, read] = form(text);
+          const rdb = file("REDIS0010", type, string("file"), value);
+          assert.throws(
+            () => load(world, server, rdb.subarray(0, -100)),
+            RdbError,
+          );
+          assert.equal(await server.call("DBSIZE"), 0);
+          assert(load(world, server, rdb));
+          const bytes = Buffer.from(payload(10, type, value));
+          await server.call("RESTORE", "payload", 0, bytes);
+          for (let at = 0; at < bytes.length; at += 7001) {
+            await server.call("RPUSH", "list", bytes.subarray(at, at + 7001));
+          }
+          const failing = `redis.call('RESTORE-CHUNKS', 'file', 0, 'list',
+            'REPLACE') error('rolled back')`;
+          await assert.rejects(server.call("EVAL", failing, 0), /rolled back/);
+          await server.call("RESTORE-CHUNKS", "chunks", 0, "list");
+          const bad = read === "GET" ? value.slice(0, -1) : form(`${text}]`)[1];
+          await assert.rejects(
+            server.call("RESTORE", "b", 0, Buffer.from(payload(10, type, bad))),
+            /Bad data format/,
+          );
+          for (const key of ["file", "payload", "chunks"]) {
+            assert(await server.call(read, key) === text, key);
+          }
+          nodeOf(server).check(`${read} of ${count}`);
+          await server.call("FLUSHALL");
+        }
+      }
     }));
 }

@@ -10,8 +10,9 @@
 import { bytesCopy } from "../../base/bytes";
 import { parsedF64, parseF64, F64_ALLOW_RANGE } from "../../base/float_parse";
 import { isShortest } from "../../base/float_shortest";
-import { free, resizeBuffer } from "../../base/memory";
+import { free, resizeBuffer, usableSize } from "../../base/memory";
 import { eightDigits, parseI64, parseU64 } from "../../base/number";
+import { isLongText, longTextTake } from "../../rdb/long_text";
 import {
   JSON_ARRAY_LENGTH_MAX,
   JSON_BAD_ESCAPE,
@@ -39,7 +40,7 @@ import {
 } from "./constants";
 import { membersMerge, mergedCount, nameAdd, NAME_COST_BYTES, namesFree } from "./names";
 import { DOUBLE_BYTES_MAX, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeDouble } from "./number";
-import { jsonTextOf } from "./rope";
+import { jsonTextOf, jsonTextOfBlock } from "./rope";
 import {
   BACKSLASH,
   CLOSE_BRACE,
@@ -78,7 +79,7 @@ const INTEGER_DIGITS_MAX: u32 = 18;
 const SURVIVING_DIGITS_MAX: u32 = 15;
 const DOUBLE_DIGITS_MAX: u32 = 17;
 
-const PADDING_BYTES: u32 = 16;
+export const PADDING_BYTES: u32 = 16;
 /** The first gap is so many bytes, and this share of the input. */
 const GAP_BYTES_MIN: u64 = 64;
 const GAP_SHARE_SHIFT: u64 = 6;
@@ -93,8 +94,9 @@ const staticOutput: u32 = <u32>memory.data(STATIC_BYTES, 16);
 export let output: u32 = staticOutput;
 export let outputBytes: u32 = 0;
 let capacity: u32 = STATIC_BYTES;
-/** Whether the output has caught up with the input. */
+/** Whether the output has caught up with the input, and where. */
 let isGapClosed: bool = false;
+let closedAt: Cursor = 0;
 let inputStart: u32 = 0;
 let inputEnd: u32 = 0;
 let problem: u32 = 0;
@@ -282,6 +284,7 @@ function rewriteDouble(number: u32, at: Cursor): Cursor {
   if (at == DECLINED) return DECLINED;
   if (!parseF64(number, targetOf(at) - number, F64_ALLOW_RANGE) || !isFinite(parsedF64())) return decline(at - 1, JSON_NUMBER_RANGE);
   isGapClosed = <u32>at - number < DOUBLE_BYTES_MAX + PADDING_BYTES;
+  closedAt = at;
   return isGapClosed ? DECLINED : <u64>writeDouble(number, parsedF64()) << 32 | <u64><u32>at;
 }
 
@@ -439,7 +442,7 @@ function addBehindGap(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool, gap
   if (target == 0) return false;
   inputStart = target + <u32>gapBytes;
   inputEnd = inputStart + length;
-  bytesCopy(inputStart, ptr, length);
+  if (inputStart != ptr) bytesCopy(inputStart, ptr, length);
   store<u8>(inputEnd, 0);
   const start = skipSpace(<u64>target << 32 | <u64>inputStart);
   let at = isContainer(start) ? copyContainer(start, levelsMax, 0) : copyScalar(start);
@@ -451,13 +454,36 @@ function addBehindGap(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool, gap
   return true;
 }
 
+/** The first gap before a text. */
+export function gapBytesFor(length: u64): u64 {
+  return GAP_BYTES_MIN + (length >> GAP_SHARE_SHIFT);
+}
+
+/** Makes the block of a loaded text, which has the gap and the padding, the output. */
+function addInPlace(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool): bool {
+  outputReset();
+  const block = output = longTextTake();
+  capacity = usableSize(block);
+  const isAdded = addBehindGap(ptr, length, levelsMax, isPrefix, <u64>(ptr - block));
+  if (isAdded || !isGapClosed) return isAdded;
+  // The output so far and the unread input together are still the same document.
+  const unread = inputEnd - <u32>closedAt;
+  memory.copy(targetOf(closedAt), <u32>closedAt, unread);
+  output = staticOutput;
+  outputReset();
+  const isCopied = outputAddJson(block, targetOf(closedAt) + unread - block, levelsMax, isPrefix);
+  free(block);
+  return isCopied;
+}
+
 /**
  * Adds the canonical form of a JSON text to the output; false if there is a `jsonProblem`.
  * With `isPrefix`, what follows the value is ignored.
  */
 export function outputAddJson(ptr: u32, length: u32, levelsMax: u32, isPrefix: bool): bool {
+  if (isLongText(ptr) && outputBytes == 0) return addInPlace(ptr, length, levelsMax, isPrefix);
   const gapBytesMax = GAP_BYTES_MIN + <u64>length * GAP_FACTOR_MAX;
-  let gapBytes = GAP_BYTES_MIN + (<u64>length >> GAP_SHARE_SHIFT);
+  let gapBytes = gapBytesFor(<u64>length);
   for (; !addBehindGap(ptr, length, levelsMax, isPrefix, gapBytes); gapBytes = min(gapBytes << 3, gapBytesMax)) {
     if (!isGapClosed || gapBytes == gapBytesMax) return false;
   }
@@ -466,7 +492,8 @@ export function outputAddJson(ptr: u32, length: u32, levelsMax: u32, isPrefix: b
 
 /** Empties the output, and returns the rope of what it had; 0 when out of memory. */
 export function outputTake(): u32 {
-  const text = jsonTextOf(output, outputBytes);
+  const text = output == staticOutput ? jsonTextOf(output, outputBytes) : jsonTextOfBlock(output, outputBytes);
+  output = staticOutput;
   outputReset();
   return text;
 }

@@ -28,6 +28,7 @@ import {
   MODULE_UNSIGNED,
   RDB_JSON,
 } from "../../rdb/layout";
+import { isLongText } from "../../rdb/long_text";
 import { skipModulePart } from "../../rdb/module_data";
 import { problem, PROBLEM_JSON, PROBLEM_MEMORY, problemNote } from "../../rdb/problem";
 import {
@@ -70,7 +71,7 @@ let isCbor: bool = false;
 
 /** Whether the document last decoded is CBOR rather than JSON text. */
 export function decodedIsCbor(): bool {
-  return isCbor;
+  return isCbor && !isLongText(textPtr);
 }
 
 /** Reads a document: AiKv's own type, or RedisJSON's in a version of its encoding. */

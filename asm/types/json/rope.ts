@@ -4,7 +4,7 @@
  * an edit copies those that another version shares. It takes O(log n) plus the new bytes.
  */
 import { bytesCopy, bytesMove } from "../../base/bytes";
-import { allocTight, free, usableSize } from "../../base/memory";
+import { allocTight, free, freeFront, usableSize } from "../../base/memory";
 import { DefragCursor, relocate, workIsOver } from "../../base/relocation";
 import { tightBlockBytes } from "../../base/size_classes";
 import { countEscapeBytes, filterOf, Inner, LEAF_HEAD_BYTES, leafSummarize, nodeOf, PIECE_BYTES_MAX, summarize } from "./piece";
@@ -14,6 +14,8 @@ import { BACKSLASH, COMMA } from "./syntax";
 const PIECE_BYTES_MIN: u32 = 1024;
 /** A piece ends before a comma if there is one so close, which keeps names in one piece. */
 const COMMA_REACH_BYTES: u32 = 256;
+/** The steps in which `jsonTextOfBlock` frees its block. */
+const SPENT_STEP_BYTES: u32 = 1024 * 1024;
 const HEIGHT_MAX: u32 = 31;
 
 // -------------------------------------------------------------------- reading
@@ -234,6 +236,9 @@ export class Splice {
 const splice = changetype<Splice>(memory.data(offsetof<Splice>(), 4));
 const staged: u32 = <u32>memory.data(PIECE_BYTES_MAX, 16);
 
+/** What is left of the block of `jsonTextOfBlock`; 0 outside of it. */
+let unspent: u32 = 0;
+
 /** Copies a range of the new bytes. */
 // @ts-ignore: decorator
 @inline
@@ -271,6 +276,7 @@ function buildLeaf(): u32 {
   if (leaf == 0) return 0;
   bytesCopy(leaf + LEAF_HEAD_BYTES, staged, bytes);
   splice.next += bytes;
+  if (unspent != 0 && !isLast && splice.ptr + splice.next - unspent >= SPENT_STEP_BYTES) unspent = freeFront(unspent, SPENT_STEP_BYTES);
   if (!isLast) splice.isInString = leafSummarize(nodeOf(leaf));
   return leaf;
 }
@@ -305,6 +311,15 @@ export function jsonTextOf(ptr: u32, length: u32): u32 {
   splice.isInString = false;
   const text = build(HEIGHT_MAX);
   if (text != 0) summarize(text);
+  return text;
+}
+
+/** `jsonTextOf` a block, which it frees as it goes, so that a long text is in memory only once. */
+export function jsonTextOfBlock(block: u32, length: u32): u32 {
+  unspent = block;
+  const text = jsonTextOf(block, length);
+  free(unspent);
+  unspent = 0;
   return text;
 }
 

@@ -47,6 +47,7 @@ import { snapshotOn } from "../../keyspace/snapshot";
 import { changed, dirtyAdd, touched, touchedBefore, touchedOver } from "../../keyspace/touched";
 import { UNDO_INT, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
 import { pagedRead, pagedSpan, spanSet } from "../../paged/bytes";
+import { isLongText, longTextTake } from "../../rdb/long_text";
 import { valueFree } from "../value";
 import {
   growsIntoPages,
@@ -269,7 +270,8 @@ function put(
     if (length >= UNEDITED_BYTES_MIN && growsIntoPages(0, length)) {
       data = pagedStringOf(0, value, length);
       shapeEncoding = ENCODING_PAGED;
-    } else {
+    } else if (isLongText(value)) data = longTextTake();
+    else {
       data = alloc(length);
       if (data == 0) return 0;
       bytesMove(data, value, length);

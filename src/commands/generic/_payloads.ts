@@ -1,26 +1,13 @@
 /** The payloads that RESTORE and RESTORE-CHUNKS read (asm/rdb/payload.ts). */
 
 import { PAYLOAD_COPIES_MAX } from "../../base/limits.ts";
-import {
-  lengthOf,
-  PieceReader,
-  type Pieces,
-  writePieces,
-} from "../../base/pieces.ts";
 import { RecordSegments } from "../../core/mod.ts";
-import { OutOfMemory } from "../../keyspace/mod.ts";
+import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import { eachElement } from "../../types/list/elements.ts";
 import type { Call } from "../../framework/call.ts";
 
 const VERSION_BYTES = 2;
 const FOOTER_BYTES = VERSION_BYTES + 8;
-/** The byte of a module's RDB type, and its ID. */
-const PARTS_HEAD_BYTES = 10;
-/** The memory that JavaScript takes for a chunk besides its bytes, about. */
-const CHUNK_OVERHEAD_BYTES = 256;
-/** The most chunks of a payload, which bounds their share of JavaScript's heap. */
-const CHUNKS_MAX = 1_000_000;
-
 /** A serialized value. */
 export interface Payload {
   readonly length: number;
@@ -44,143 +31,119 @@ export function argumentPayload(call: Call, index: number): Payload {
 }
 
 /**
- * Passes `use` the payload that the elements of a list make up, or replies an error. The core
- * reads it in segments, because its heap may be too small for the payload beside the value.
- * Throws `OutOfMemory`.
+ * Passes `use` the payload that the elements of a list make up. The core reads it in parts or in
+ * segments, so that no copy of the whole is in memory. Throws `OutOfMemory`, `StoreUnreadable`.
  */
 export function withListPayload(
   call: Call,
   list: number,
   use: (payload: Payload) => void,
 ): void {
-  const { core, keyspace: { capacity }, x } = call;
-  if (x.listLengthOf(list) > CHUNKS_MAX) {
-    return call.reply.error(`ERR a payload has at most ${CHUNKS_MAX} chunks`);
+  const payload = new ListPayload(call, list);
+  // The value is built beside the list, unless its pages can leave memory.
+  const isChecked = !call.isReplay && !call.services.engine.evictsToDisk;
+  const neededBytes = (PAYLOAD_COPIES_MAX - 1) * payload.length;
+  if (isChecked && neededBytes > call.keyspace.capacity.spareBytes) {
+    throw new OutOfMemory();
   }
-  x.listWalk(list, 0);
-  if (x.listWalkNext() < 0) throw new OutOfMemory();
-  const id = x.payloadPartsId(x.listWalkPtr(), x.listWalkLength());
-  if (id !== 0n) return use(payloadInParts(call, list, id));
-  const chunks: Uint8Array[] = [];
-  let spareBytes = call.isReplay ? Infinity : capacity.spareBytes;
-  let checksum = 0n;
-  eachElement(call, list, (ptr, length) => {
-    spareBytes -= (PAYLOAD_COPIES_MAX - 1) * length + CHUNK_OVERHEAD_BYTES;
-    if (spareBytes < 0) throw new OutOfMemory();
-    checksum = x.crc64(checksum, ptr, length);
-    if (length > 0) chunks.push(core.bytes(ptr, length));
-  });
-  const payload = new ChunkedPayload(call, chunks, checksum);
   try {
     payload.segments.lend(() => use(payload));
   } finally {
-    payload.freeWindow();
+    call.x.payloadForget();
   }
 }
 
-/** @param residue the CRC-64 of the whole payload, which is 0 if it ends with that of the rest */
-function isSoundFooter(
-  call: Call,
-  footer: Uint8Array,
-  residue: bigint,
-): boolean {
-  const isUnchecked = call.services.debug.skipsChecksums ||
-    footer.subarray(VERSION_BYTES).every((byte) => byte === 0);
-  const ptr = call.keyspace.need(call.core.putBytes(footer));
-  return call.x.payloadIsSound(ptr, FOOTER_BYTES, 0) !== 0 &&
-    (isUnchecked || residue === 0n);
-}
-
-/** The payload of a module's value that is decoded into pages, one chunk of the list at a time. */
-function payloadInParts(call: Call, list: number, id: bigint): Payload {
-  const { core, x } = call;
-  const footer = new Uint8Array(FOOTER_BYTES);
-  let length = 0;
-  let residue = 0n;
-  eachElement(call, list, (ptr, bytes) => {
-    length += bytes;
-    residue = x.crc64(residue, ptr, bytes);
-    const last = core.view(ptr, bytes).subarray(-FOOTER_BYTES);
-    footer.copyWithin(0, last.length).set(last, FOOTER_BYTES - last.length);
-  });
-  const decode = (): boolean => {
-    let offset = 0;
-    x.restorePartsBegin(id);
-    eachElement(call, list, (ptr, bytes) => {
-      const skipped = offset === 0 ? PARTS_HEAD_BYTES : 0;
-      const taken = Math.min(bytes, length - FOOTER_BYTES - offset) - skipped;
-      if (taken > 0) x.restorePartsAdd(ptr + skipped, taken);
-      offset += bytes;
-    });
-    return x.restorePartsEnd() !== 0;
-  };
-  return { length, isSound: isSoundFooter(call, footer, residue), decode };
-}
-
-class ChunkedPayload implements Payload {
-  readonly length: number;
-  readonly #rdbType: number = 0;
+class ListPayload implements Payload {
+  length = 0;
   readonly isSound: boolean = false;
   readonly segments: RecordSegments;
   readonly #call: Call;
-  readonly #body: Pieces = [];
+  readonly #list: number;
   readonly #version: number = 0;
-  /** A block in the core with the bytes behind the segments. */
+  #reading: "parts" | "segments" | "whole" | "corrupt" | undefined = undefined;
+  /** The bytes behind the segments in the core, and how many measuring needs there. */
   #window = 0;
+  #windowBytes = 0;
+  #wantedBytes = 0;
 
-  /** @param residue the CRC-64 of all chunks, which is 0 if they end with that of the rest */
-  constructor(call: Call, chunks: Pieces, residue: bigint) {
-    const { core } = this.#call = call;
-    this.length = lengthOf(chunks);
+  constructor(call: Call, list: number) {
+    const { core, keyspace, services, x } = this.#call = call;
+    this.#list = list;
     this.segments = new RecordSegments(core);
+    const footer = new Uint8Array(FOOTER_BYTES);
+    // The CRC-64 of the whole payload, which is 0 if it ends with that of the rest.
+    let residue = 0n;
+    eachElement(call, list, (ptr, bytes) => {
+      this.length += bytes;
+      residue = x.crc64(residue, ptr, bytes);
+      const last = core.view(ptr, bytes).subarray(-FOOTER_BYTES);
+      footer.copyWithin(0, last.length).set(last, FOOTER_BYTES - last.length);
+    });
     if (this.length <= FOOTER_BYTES) return;
-    const reader = new PieceReader(chunks);
-    this.#body = reader.take(this.length - FOOTER_BYTES)!;
-    this.#rdbType = chunks[0][0];
-    const footer = reader.bytes(FOOTER_BYTES)!;
     this.#version = new DataView(footer.buffer).getUint16(0, true);
-    this.isSound = isSoundFooter(call, footer, residue);
+    const isUnchecked = services.debug.skipsChecksums ||
+      footer.subarray(VERSION_BYTES).every((byte) => byte === 0);
+    const ptr = keyspace.need(core.putBytes(footer));
+    this.isSound = x.payloadIsSound(ptr, FOOTER_BYTES, 0) !== 0 &&
+      (isUnchecked || residue === 0n);
   }
 
   decode(): boolean {
     const { x } = this.#call;
-    const reader = new PieceReader(this.#body);
-    const isDivisible = x.payloadMeasure(this.#rdbType, this.#version) !== 0;
-    let length = this.#fill(reader, isDivisible ? 0 : Infinity);
-    while (isDivisible) {
-      const cut = x.measureSegment(this.#window, length) >>> 0;
-      if (x.rdbProblem() === 0) break;
-      const wanted = x.loadWanted();
-      // The decoder trusts the counts of a payload in segments, so it gets no corrupt one.
-      if (wanted === 0 || cut + wanted > reader.remainingBytes) return false;
-      if (cut > 0) this.segments.add(reader.take(cut)!);
-      length = this.#fill(reader, wanted);
-    }
-    const { count } = this.segments;
-    return x.restoreDecodeSegments(
-      count,
+    let unreadBytes = this.length - FOOTER_BYTES;
+    eachElement(this.#call, this.#list, (ptr, bytes) => {
+      const taken = Math.min(bytes, unreadBytes);
+      if (taken > 0) this.#add(ptr, taken, unreadBytes -= taken);
+    });
+    if (this.#reading === "parts") return x.restorePartsEnd() !== 0;
+    // The decoder trusts the counts of a payload in segments, so it gets no corrupt one.
+    if (this.#reading !== "whole") return false;
+    const isDecoded = x.restoreDecodeSegments(
+      this.segments.count,
       this.#window,
-      length,
+      this.#windowBytes,
       this.#version,
     ) !== 0;
-  }
-
-  /** Puts the next bytes into a new window, a buffer more than are wanted; how many. */
-  #fill(reader: PieceReader, wanted: number): number {
-    const { core, keyspace, x } = this.#call;
-    const length = Math.min(
-      wanted + x.memoryBufferMax(),
-      reader.remainingBytes,
+    const { failure } = this.segments;
+    if (failure === undefined) return isDecoded;
+    throw new StoreUnreadable(
+      `ERR the payload cannot be read from disk: ${failure.message}`,
     );
-    this.freeWindow();
-    if (length > keyspace.capacity.heapBytesMax) throw new OutOfMemory();
-    this.#window = keyspace.need(x.alloc(length)) >>> 0;
-    writePieces(reader.peek(length)!, core.u8, this.#window);
-    return length;
   }
 
-  freeWindow(): void {
-    this.#call.x.free(this.#window);
-    this.#window = 0;
+  /** Takes the next chunk, which `unreadBytes` follow. */
+  #add(ptr: number, length: number, unreadBytes: number): void {
+    const { core, keyspace, x } = this.#call;
+    let head = 0;
+    if (this.#reading === undefined) {
+      head = x.restorePartsBegin(ptr, length, this.length);
+      const isDivisible = head === 0 &&
+        x.payloadMeasure(core.u8[ptr >>> 0], this.#version) !== 0;
+      this.#reading = head > 0 ? "parts" : isDivisible ? "segments" : "whole";
+    }
+    if (this.#reading === "parts") {
+      return x.restorePartsAdd(ptr + head, length - head);
+    }
+    if (this.#reading === "corrupt") return;
+    this.#window = keyspace.need(x.payloadAppend(0, ptr, length)) >>> 0;
+    this.#windowBytes += length;
+    const isDue = unreadBytes === 0 ||
+      this.#windowBytes >= this.#wantedBytes + x.memoryBufferMax();
+    if (this.#reading === "segments" && isDue) this.#cut(unreadBytes);
+  }
+
+  /** Moves the complete strings of the window to a segment. */
+  #cut(unreadBytes: number): void {
+    const { core, keyspace, x } = this.#call;
+    const cut = x.measureSegment(this.#window, this.#windowBytes) >>> 0;
+    const wanted = this.#wantedBytes = x.loadWanted();
+    if (x.rdbProblem() === 0) this.#reading = "whole";
+    else if (wanted === 0 || cut + wanted > this.#windowBytes + unreadBytes) {
+      this.#reading = "corrupt";
+    } else if (cut > 0) {
+      this.segments.add(core.view(this.#window, cut));
+      this.#window = keyspace.need(x.payloadAppend(cut, 0, 0)) >>> 0;
+      this.#windowBytes -= cut;
+    }
   }
 }

@@ -14,7 +14,7 @@ import { DocumentPages, TOP } from "./pages.ts";
 import { TextSplitter } from "./splitter.ts";
 
 /** Adds a piece of text to the document of a head; false if the text is no JSON. */
-export type PieceLoader = (
+type PieceLoader = (
   head: number,
   piece: Uint8Array,
   isLast: boolean,
@@ -39,6 +39,12 @@ export class PagedDocuments {
   constructor(core: Core) {
     this.#core = core;
     this.slot = new FragmentSlot(core);
+    let load: PieceLoader | undefined;
+    core.documentPiece = (head, ptr, length, isFirst, isLast) => {
+      const current = isFirst ? this.#loader() : load!;
+      load = isLast ? undefined : current;
+      return current(head, core.view(ptr, length), isLast !== 0);
+    };
   }
 
   /** The length of text from which a document is paged; infinite with the memory engine. */
@@ -52,7 +58,7 @@ export class PagedDocuments {
 
   of(entry: number, work: JsonWork): PagedDocument {
     const pages = new DocumentPages(this.#core, this.#core.x.jsonPages(entry));
-    work.allow(entry, pages.textLength);
+    work.allow(entry, pages.textLength, true);
     return new PagedDocument(pages, this.slot, work);
   }
 
@@ -72,8 +78,8 @@ export class PagedDocuments {
     }
   }
 
-  /** A loader for one document of a file. Its head may leave memory between two pieces. */
-  loader(): PieceLoader {
+  /** A loader for one document. Its head may leave memory between two pieces. */
+  #loader(): PieceLoader {
     const core = this.#core;
     const pages = new DocumentPages(core, 0);
     const work = new JsonWork();

@@ -71,18 +71,17 @@ export class SnapshotWriter {
     this.#server = server;
     this.#storage = storage;
     declareTypeForms(server.core, server.keyspace.types);
-    this.snapshots = new Snapshots(
-      server.core,
-      server.config.values.databases,
-      {
-        files: server.files,
-        newPath: () => this.#temporaryName(),
-        onError: ({ message }) =>
-          server.log.storage.warning(
-            `Keys that change during the snapshot are kept in memory, because a temporary file cannot be written: ${message}`,
-          ),
-      },
-    );
+    const { core } = server;
+    core.spillPlace = {
+      files: server.files,
+      newPath: () => this.#temporaryName(),
+      onError: ({ message }) =>
+        server.log.storage.warning(
+          `Data that are being saved or loaded are kept in memory, because a temporary file cannot be written: ${message}`,
+        ),
+    };
+    const { databases } = server.config.values;
+    this.snapshots = new Snapshots(core, databases, core.spillPlace);
   }
 
   /** Writes the RDB file and blocks meanwhile. Throws `FileError`, `OutOfMemory`. */

@@ -13,7 +13,6 @@ import {
   LOAD_BAD,
   LOAD_BUSY,
   LOAD_DOCUMENT,
-  LOAD_DOCUMENT_PIECE,
   LOAD_EMPTY,
   LOAD_END,
   LOAD_FUNCTION,
@@ -118,8 +117,6 @@ export interface Documents {
     text: Uint8Array,
     encoding?: "json" | "cbor",
   ): number | undefined;
-  /** Adds pieces of one text to a paged document; false if it is no JSON. */
-  pieceLoader?(): (head: number, piece: Uint8Array, isLast: boolean) => boolean;
 }
 
 /** How an RDB is loaded, and who hears of what. */
@@ -171,8 +168,6 @@ export class RdbLoad {
   #version = 0;
   #crc = 0n;
   #emptyKeys = 0;
-  /** The loader of the document whose text is arriving in pieces. */
-  #loadPiece: ReturnType<NonNullable<Documents["pieceLoader"]>> | undefined;
   #recounted = 0;
   #usedMemoryBytes = 0;
   #isAofBase = false;
@@ -375,15 +370,19 @@ export class RdbLoad {
   /** Moves the beginning of a long record out of the core. */
   #cutSegment(): void {
     const { x } = this.#core;
-    const length = x.loadCutSegment(x.memoryBufferMax()) >>> 0;
+    // Once the record is known to be long, the window need not grow again.
+    const bytesMax = this.#segments.count === 0 ? Infinity : WINDOW_BYTES;
+    const bytesMin = Math.min(x.memoryBufferMax(), bytesMax);
+    const length = x.loadCutSegment(bytesMin) >>> 0;
     if (length === 0) return;
-    this.#segments.add([this.#core.bytes(this.#unread.start, length)]);
+    this.#segments.add(this.#core.view(this.#unread.start, length));
     this.#consume(length);
   }
 
   /** Closes the source and gives the memory back; to be called whatever happened. */
   close(): void {
     this.observerState?.release();
+    this.#segments.clear();
     const { x } = this.#core;
     try {
       x.loadAbandon();
@@ -405,12 +404,11 @@ export class RdbLoad {
     const name = core.text(x.loadName(), x.loadNameLength());
     if (result === LOAD_BAD) {
       const key = name === "" ? undefined : name;
-      throw new RdbError(lastProblemText(core), this.#offset, key);
+      const text = this.#segments.failure?.message ?? lastProblemText(core);
+      throw new RdbError(text, this.#offset, key);
     }
-    if (result === LOAD_DOCUMENT) this.#addDocument(name, this.#storeWhole);
-    else if (result === LOAD_DOCUMENT_PIECE) {
-      this.#addDocument(name, this.#storePiece);
-    } else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
+    if (result === LOAD_DOCUMENT) this.#addDocument(name);
+    else if (result === LOAD_AUX && name === OBSERVER_STATE_AUX) {
       this.observerState?.add(core.bytes(x.rdbText(), x.rdbTextLength()));
     } else if (result === LOAD_AUX && name === LEDGER_AUX) {
       this.#ledgerPieces.push(core.bytes(x.rdbText(), x.rdbTextLength()));
@@ -457,38 +455,21 @@ export class RdbLoad {
     throw this.#error(`Failed creating the library: ${problem}`);
   }
 
-  /** False if the text is no JSON. Throws `OutOfMemory`. */
-  readonly #storeWhole = (text: Uint8Array): boolean => {
-    const { x } = this.#core;
-    const entry = this.#options.documents.storeText(
-      x.loadDatabase(),
-      x.loadName(),
-      x.loadNameLength(),
-      text,
-      x.decodedIsCbor() === 0 ? "json" : "cbor",
-    );
-    if (entry === undefined) return false;
-    if (x.loadedDocument(entry) === 0) throw new OutOfMemory();
-    return true;
-  };
-
-  readonly #storePiece = (text: Uint8Array): boolean => {
-    const { x } = this.#core;
-    const isLast = x.loadIsWithinValue() === 0;
-    const load = this.#loadPiece ?? this.#options.documents.pieceLoader!();
-    this.#loadPiece = isLast ? undefined : load;
-    if (!load(x.loadPages(), text, isLast)) return false;
-    if (isLast && x.loadedPages() === 0) throw new OutOfMemory();
-    return true;
-  };
-
-  #addDocument(name: string, store: (text: Uint8Array) => boolean): void {
+  #addDocument(name: string): void {
     const { x } = this.#core;
     let problem = PROBLEM_MEMORY;
     try {
-      if (store(this.#core.view(x.rdbText(), x.rdbTextLength()))) return;
-      x.documentRefuse();
-      problem = x.rdbProblem();
+      const entry = this.#options.documents.storeText(
+        x.loadDatabase(),
+        x.loadName(),
+        x.loadNameLength(),
+        this.#core.view(x.rdbText(), x.rdbTextLength()),
+        x.decodedIsCbor() === 0 ? "json" : "cbor",
+      );
+      if (entry === undefined) {
+        x.documentRefuse();
+        problem = x.rdbProblem();
+      } else if (x.loadedDocument(entry) !== 0) return;
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
     }

@@ -25,7 +25,8 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { runSlices } from "../../base/work.ts";
 import type { RdbForm } from "../../base/rdb_form.ts";
-import { Spill, type SpillPlace } from "./spill.ts";
+import type { SpillPlace } from "../../base/spill_file.ts";
+import { Spill } from "./spill.ts";
 
 /**
  * The form in which keys are written: records of RDB, the commands that make them, or,

@@ -5,51 +5,31 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import { FileError } from "../../base/file_error.ts";
-import type { Files, OpenFile, PositionedFile } from "../../base/interfaces.ts";
 import { Queue } from "../../base/queue.ts";
-
-/** The bytes that wait in memory, if a file can take the rest. */
-export const SPILL_MEMORY_BYTES_MAX = 16 * 1024 * 1024;
-
-/** Where a spill may put its file. */
-export interface SpillPlace {
-  readonly files: Files;
-  /** A path that is unused, and that a later start removes if this process is killed. */
-  newPath(): string;
-  /** The file could not be written, so the records stay in memory. */
-  onError(error: FileError): void;
-}
-
-interface SpillFile {
-  readonly path: string;
-  readonly writer: OpenFile;
-  reader: PositionedFile | undefined;
-  sizeBytes: number;
-  /** The bytes that have yet to be read back. */
-  unreadBytes: number;
-}
-
-/** Bytes in memory, or a range of the file. */
-type Piece = Uint8Array | { readonly offset: number; readonly length: number };
+import {
+  type SpilledPiece,
+  SpillFile,
+  type SpillPlace,
+} from "../../base/spill_file.ts";
 
 /** A queue of pieces. Some can be deferred, and join the queue's end together later. */
 export class Spill {
   /** The bytes in the queue, without the deferred ones. */
   length = 0;
-  /** The bytes in memory, with the deferred ones. */
-  memoryBytes = 0;
   readonly #pieceBytes: number;
-  #place: SpillPlace | undefined;
-  #isFileFailing = false;
-  #file: SpillFile | undefined = undefined;
-  #queue = new Queue<Piece>();
-  readonly #deferred: Piece[] = [];
+  readonly #file: SpillFile;
+  #queue = new Queue<SpilledPiece>();
+  readonly #deferred: SpilledPiece[] = [];
 
   /** Without a place, everything stays in memory. */
   constructor(pieceBytes: number, place: SpillPlace | undefined) {
     this.#pieceBytes = pieceBytes;
-    this.#place = place;
+    this.#file = new SpillFile(place);
+  }
+
+  /** The bytes in memory, with the deferred ones. */
+  get memoryBytes(): number {
+    return this.#file.memoryBytes;
   }
 
   /** Adds a copy of the bytes. */
@@ -66,38 +46,14 @@ export class Spill {
     for (const piece of this.#deferred.splice(0)) this.#enqueue(piece);
   }
 
-  #enqueue(piece: Piece): void {
+  #enqueue(piece: SpilledPiece): void {
     this.#queue.push(piece);
     this.length += piece.length;
   }
 
-  *#store(bytes: Uint8Array): Iterable<Piece> {
+  *#store(bytes: Uint8Array): Iterable<SpilledPiece> {
     for (let at = 0; at < bytes.length; at += this.#pieceBytes) {
-      const part = bytes.subarray(at, at + this.#pieceBytes);
-      const fits = this.memoryBytes + part.length <= SPILL_MEMORY_BYTES_MAX;
-      const written = fits ? undefined : this.#write(part);
-      if (written === undefined) this.memoryBytes += part.length;
-      yield written ?? part.slice();
-    }
-  }
-
-  /** Undefined if there is no file to be had. It does not throw, because the core calls it. */
-  #write(bytes: Uint8Array): Piece | undefined {
-    const place = this.#place;
-    if (place === undefined || this.#isFileFailing) return undefined;
-    try {
-      const file = this.#file ??= createFile(place);
-      file.reader ??= place.files.openPositioned(file.path);
-      file.writer.write(bytes);
-      const piece = { offset: file.sizeBytes, length: bytes.length };
-      file.sizeBytes += bytes.length;
-      file.unreadBytes += bytes.length;
-      return piece;
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      this.#isFileFailing = true;
-      place.onError(error);
-      return undefined;
+      yield this.#file.add(bytes.subarray(at, at + this.#pieceBytes));
     }
   }
 
@@ -111,39 +67,14 @@ export class Spill {
     const piece = this.#queue.shift();
     assert(piece.length === target.length, "a piece does not fit its target");
     this.length -= piece.length;
-    if (piece instanceof Uint8Array) {
-      this.memoryBytes -= piece.length;
-      return target.set(piece);
-    }
-    const file = this.#file!;
-    if (file.reader!.readAt(target, piece.offset) !== piece.length) {
-      throw new Error(`${file.path} was truncated during the snapshot`);
-    }
-    file.unreadBytes -= piece.length;
-    if (file.unreadBytes === 0) this.#removeFile();
+    this.#file.read(piece, target);
+    this.#file.release(piece);
   }
 
   /** Forgets all pieces, and removes the file. */
   close(): void {
     this.#queue = new Queue();
-    this.#deferred.length = this.length = this.memoryBytes = 0;
-    this.#removeFile();
-    this.#place = undefined;
+    this.#deferred.length = this.length = 0;
+    this.#file.close();
   }
-
-  #removeFile(): void {
-    const file = this.#file;
-    if (file === undefined) return;
-    this.#file = undefined;
-    file.reader?.close();
-    file.writer.close();
-    // Abandoned files are removed when the server starts.
-    this.#place!.files.removeInBackground(file.path).catch(() => {});
-  }
-}
-
-function createFile({ files, newPath }: SpillPlace): SpillFile {
-  const path = newPath();
-  const writer = files.open(path, { mode: "truncate", permissions: 0o600 });
-  return { path, writer, reader: undefined, sizeBytes: 0, unreadBytes: 0 };
 }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { fromBytes } from "../../../src/base/byte_string.ts";
 import { FileError } from "../../../src/base/file_error.ts";
 import { Storage } from "../../../src/persistence/node/storage.ts";
-import { SPILL_MEMORY_BYTES_MAX } from "../../../src/persistence/snapshots/spill.ts";
+import { SPILL_MEMORY_BYTES_MAX } from "../../../src/base/spill_file.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { TestServer } from "../commands/server_harness.ts";
 import { LocalNode } from "../types/suite/_node.ts";
