@@ -1,6 +1,7 @@
 /** SHA-256 (FIPS 180-4), of passwords and as HMAC of secrets (RFC 2104). */
 
 import process from "node:process";
+import { toBytes } from "./byte_string.ts";
 
 /** Hexadecimal digits of a digest. */
 export const SHA256_HEX_DIGITS = 64;
@@ -25,9 +26,7 @@ export function hmacSha256Hex(secret: Uint8Array, text: string): string {
  * not depend on where they differ.
  */
 export function equalsDigest(a: string, b: string): boolean {
-  let difference = a.length ^ b.length;
-  for (let i = 0; i < SHA256_HEX_DIGITS; i++) {
-    difference |= a.charCodeAt(i) ^ b.charCodeAt(i);
-  }
-  return difference === 0;
+  crypto ??= process.getBuiltinModule("node:crypto");
+  return a.length === b.length &&
+    crypto.timingSafeEqual(toBytes(a), toBytes(b));
 }

@@ -15,14 +15,17 @@
  * they are meant for, so that nobody can answer a question by asking it elsewhere.
  */
 
-import type { Random } from "../../base/interfaces.ts";
+import type { Random, Stream } from "../../base/interfaces.ts";
 import { randomId } from "../../base/random_id.ts";
+import { within } from "../../base/sleep.ts";
 import { equalsDigest, hmacSha256Hex } from "../../base/sha256.ts";
 import { FORMATS, newerFormatText } from "../topology/formats.ts";
-import type { Wire } from "./wire.ts";
+import { Wire } from "./wire.ts";
 
 /** The latest version of what nodes say to each other that this one knows. */
 const VERSION = FORMATS.bus;
+/** The time that a peer has to read a handshake that it will refuse. */
+const REFUSAL_MS_MAX = 1000;
 
 /**
  * Uses of a link: small messages; flows of bytes; those of published messages; or a
@@ -148,6 +151,19 @@ export async function introduce(
     throw new AnotherNode(`the peer is node ${node}, not ${target}`);
   }
   return { node, run };
+}
+
+/** Gives an outdated node a line in its log, where every release names a purpose that it lacks. */
+export async function requestUpgrade(stream: Stream): Promise<void> {
+  const wire = new Wire(stream);
+  wire.send(
+    "AIKV",
+    String(VERSION),
+    "UPGRADE_THIS_NODE_its_release_is_too_old_for_the_peer",
+    "0",
+  );
+  await within(wire.receive().catch(() => {}), REFUSAL_MS_MAX, undefined);
+  wire.close();
 }
 
 /** Lets another node in, or throws, with nothing said that it did not know. */

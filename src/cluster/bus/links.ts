@@ -41,6 +41,7 @@ const CHECKS = 4;
 export const HANDSHAKE_MS_MIN = 5000;
 /** A timer may fire early by this share of its interval. */
 const EARLY_SHARE = 1 / 20;
+const OUTDATED = "the node has an earlier cluster protocol";
 
 /** Dependencies of {@linkcode Links}. */
 export interface LinksParts extends GreetingParts {
@@ -55,6 +56,8 @@ export interface LinksParts extends GreetingParts {
   connect(node: string, timeoutMs: number): Promise<Stream>;
   /** The process of a node that the store names, if that is known. */
   registeredRun?(node: string): string | undefined;
+  /** Whether a node has an earlier cluster protocol. It may only ask questions. */
+  isOutdated?(node: string): boolean;
   /** A link on which nothing is heard for so long is lost. */
   timeoutMs(): number;
   /** Called when a node can be sent messages, and when it cannot any more. */
@@ -194,6 +197,9 @@ export class Links {
       this.#peers.delete(node);
       for (const way of ways) way.close();
     }
+    for (const link of [...this.all()]) {
+      if (this.#isRefused(link.peer.node, link.purpose)) link.lose(OUTDATED);
+    }
     for (const node of kept) this.#peer(node).messages.call();
     this.#welcomeHeld();
   }
@@ -299,6 +305,7 @@ export class Links {
     peer: Peer,
   ): Promise<Link> {
     try {
+      if (this.#isRefused(node, purpose)) throw new GreetingError(OUTDATED);
       const stream = await this.#connect(node);
       const timeoutMs = Math.max(this.#parts.timeoutMs(), HANDSHAKE_MS_MIN);
       const link = await this.#greet(
@@ -381,6 +388,7 @@ export class Links {
   }
 
   #welcome(wire: Wire, peer: Identity, purpose: Purpose): void {
+    if (this.#isRefused(peer.node, purpose)) return wire.close();
     // Questions of one node may overlap, as CLUSTER MEET and its check of peers do.
     const use = purpose === "question" ? this.#linkCount : purpose;
     const name = `${peer.node} ${use}`;
@@ -416,6 +424,10 @@ export class Links {
     this.#incoming.set(name, link);
     link.start();
     this.hurry(peer.node);
+  }
+
+  #isRefused(node: string, purpose: Purpose): boolean {
+    return purpose !== "question" && this.#parts.isOutdated?.(node) === true;
   }
 
   /** Whether another process of that node is both registered and connected. */

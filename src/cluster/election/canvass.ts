@@ -104,7 +104,7 @@ export class Canvass {
 
   /**
    * Either node may have changed its shard, and epochs of different shards do not compare.
-   * An earlier release, and a node without a record, does not name its shard.
+   * A node without a record does not name its shard.
    */
   #isOfThisShard({ record, leader }: Here): boolean {
     const { node, shard } = this.#state.settings;

@@ -21,7 +21,7 @@ const CLOCK_DRIFT_MAX = 0.05;
 
 /** A copy that has acknowledged something in this epoch. */
 export interface AcknowledgedCopy extends ListedCopy {
-  /** The process that acknowledged last: in earlier releases a copy outlives a restart. */
+  /** The process that acknowledged last. */
   run: string;
   offset: number;
   /** Sending time of the latest heartbeat that it has answered. */

@@ -32,7 +32,7 @@ export interface Heartbeat {
   readonly committedOffset: number;
 }
 
-/** How a replica's log relates to the leader's. Earlier releases do not say. */
+/** How a replica's log relates to the leader's. */
 export interface Verdict {
   /** It has writes that the leader lacks, and that may have been acknowledged (R34). */
   readonly isProtected?: true;
@@ -93,7 +93,7 @@ export interface Here {
   readonly question: string;
   readonly copy: string;
   readonly position: Position;
-  /** Epochs whose logs begin with all of its own. Earlier releases do not say. */
+  /** Epochs whose logs begin with all of its own. */
   readonly laterEpochs?: readonly number[];
   /** Its data may lack writes that its position counts (R32). */
   readonly isDamaged?: true;
@@ -135,9 +135,9 @@ export interface Offer {
 export interface HandOver {
   readonly kind: "hand-over";
   readonly timeoutMs: number;
-  /** Its release reads the record's `recovery`. */
+  /** A leader of 0.6.0 drops the record's `recovery` without it. */
   readonly readsRecovery?: true;
-  /** It will not wait for a command that is under way. Earlier releases do not say. */
+  /** It will not wait for a command that is under way. */
   readonly isForced?: true;
 }
 

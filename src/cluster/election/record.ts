@@ -24,7 +24,7 @@ export interface ListedCopy {
 /** The place of a record among all of its shard, whichever store holds it (R25). */
 export interface RecordVersion {
   readonly epoch: number;
-  /** Changes within the epoch. Absent for none, and where a release does not count them. */
+  /** Changes within the epoch. Absent for none. */
   readonly version?: number;
   /** Present if a node has put it back from memory: a mark that no other record has (R26). */
   readonly restored?: string;
@@ -59,7 +59,6 @@ export interface ShardState extends RecordVersion {
   readonly failoverMs: number;
   /** Text that a leader has left for itself and all later ones (R29). */
   readonly journal?: string;
-  /** A leader of release 0.5.0 or earlier drops it. */
   readonly recovery?: RecoveryFacts;
 }
 

@@ -29,7 +29,6 @@ interface Handover {
   readonly target: string;
   readonly sinceMs: number;
   readonly untilMs: number;
-  readonly readsRecovery: boolean | undefined;
 }
 
 /** See the top of the file. */
@@ -126,11 +125,11 @@ export class RecordChanges {
   }
 
   /** A member that wants to lead is let to, until the time is up. */
-  handOver(target: string, { timeoutMs, readsRecovery }: HandOver): void {
+  handOver(target: string, { timeoutMs }: HandOver): void {
     if (!this.#leadership.hasMember(target)) return;
     const sinceMs = this.#handover?.sinceMs ?? this.#state.nowMs;
     const untilMs = this.#state.nowMs + timeoutMs;
-    this.#handover = { target, sinceMs, untilMs, readsRecovery };
+    this.#handover = { target, sinceMs, untilMs };
   }
 
   /** Whether writes have to wait for that. Without the store it would be in vain. */
@@ -153,11 +152,7 @@ export class RecordChanges {
       this.#leadership.record;
     const heir = this.#heir(inSync);
     if (heir !== undefined) {
-      const next = { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
-      // A leader has to reproduce the record's text to compare it (R29).
-      return this.#handover?.readsRecovery
-        ? next
-        : { ...next, recovery: undefined };
+      return { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
     }
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;

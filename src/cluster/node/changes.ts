@@ -18,7 +18,8 @@ import {
   parseDocument,
   shardOf,
 } from "../topology/document.ts";
-import { newerFormatOf } from "../topology/formats.ts";
+import { isOutdated, newerFormatOf } from "../topology/formats.ts";
+import { outdatedText } from "./outdated_nodes.ts";
 import { changedText, migrationTarget } from "../topology/generations.ts";
 import { joined, withoutNode } from "../topology/members.ts";
 import {
@@ -245,7 +246,7 @@ export class ClusterChanges {
     }
     const release = routing.hold(leaving);
     try {
-      if (lost.length > 0 && journal.isInUse) {
+      if (lost.length > 0 && journal.isLeading) {
         await this.#checkStore();
         await journal.giveAway(before, after, lost);
         return "journaled";
@@ -280,6 +281,14 @@ export class ClusterChanges {
         const theirs = this.#clusterOf(other.node);
         if (mine === undefined) return NOT_STORED;
         if (theirs === undefined) return this.#notFound(other);
+        const facts = parseFacts(mirror.get(nodeKey(other.node))?.value ?? "");
+        if (isOutdated(facts)) {
+          return {
+            error: `ERR ${
+              outdatedText(other.node, { ...facts, ip: other.ip })
+            }. Upgrade its cluster first`,
+          };
+        }
         const joint = mine.key === theirs.key ? [] : join(mine, theirs);
         if (typeof joint === "string") return { error: joint };
         const addresses = [me, other].flatMap((one) => this.#addressOf(one));

@@ -106,7 +106,6 @@ export class ClusterNode implements LocalNode, Sharding {
   readonly sentinel: SentinelPort;
   readonly code: SharedCode;
   readonly #login: NodeLogin;
-  readonly #documents: DeltaStore;
   readonly #compactor: StoreCompactor;
   readonly #offsets: CopyOffsets;
   readonly #changes: ClusterChanges;
@@ -128,11 +127,10 @@ export class ClusterNode implements LocalNode, Sharding {
   ) {
     this.server = server;
     this.#deleted = new DeletedSlots(server.clock);
-    this.#documents = new DeltaStore(store, server.clock);
     const keeper = this.keeper = new ViewKeeper(
       server,
       identity,
-      this.#documents,
+      new DeltaStore(store, server.clock),
       (view, before) => this.#follow(view, before),
       () => this.neighbours.duplicates,
     );
@@ -186,10 +184,7 @@ export class ClusterNode implements LocalNode, Sharding {
         isStoreWritable,
       },
     );
-    this.settings = new SharedSettings(server, {
-      catalog,
-      shareEventClasses: (client) => this.events.shareSetting(client),
-    });
+    this.settings = new SharedSettings(server, catalog);
     this.code = new SharedCode(server, {
       scripting,
       catalog,
@@ -332,7 +327,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.shard.close();
     this.health.close();
     this.#compactor.close();
-    await Promise.all([this.keeper.close(), this.#documents.close()]);
+    await this.keeper.close();
     this.forwarding.close();
     this.events.close();
     await Promise.all([

@@ -5,10 +5,7 @@
  *
  * 1. Every change writes the document's own key, so conditions on its revision hold as ever.
  * 2. A base changes only in a transaction that writes the document's key.
- * 3. Deltas are written only while all nodes of the document run, and every running node
- *    of the store has announced that it reads them.
- * 4. When the changes stop, or a node appears that does not read deltas, the document is
- *    written whole again. So a store at rest holds format 1 only.
+ * 3. The first change after a pause is written whole, and deletes the base.
  */
 
 import { assert } from "../../base/assert.ts";
@@ -26,21 +23,12 @@ import type {
   Watcher,
 } from "../metadata_store/store.ts";
 import { DeltaBase, parseDelta } from "../topology/document_delta.ts";
-import { writableFormats } from "../topology/formats.ts";
-import {
-  ALIVE_PREFIX,
-  aliveKey,
-  BASE_PREFIX,
-  CLUSTER_PREFIX,
-} from "../topology/store_keys.ts";
+import { BASE_PREFIX, CLUSTER_PREFIX } from "../topology/store_keys.ts";
 
-const DELTA_FORMAT = 2;
 /** Shorter documents are always written whole. */
 const DOCUMENT_BYTES_MIN = 2048;
-/** Changes that are further apart are written whole; so long after its delta, the writer folds it. */
+/** Changes that are further apart are written whole. */
 const BURST_MS = 5000;
-/** Other nodes fold a delta after so long, in case its writer is gone. */
-const ORPHAN_MS = 15_000;
 /** Bases that are remembered for changes that the watch has yet to deliver. */
 const BASES_MAX = 8;
 
@@ -53,20 +41,16 @@ interface Head {
   readonly delta?: { readonly text: string; readonly base: DeltaBase };
 }
 
-/** See the top of the file. Only the whole store can be read and watched. */
+/** A store that encodes and decodes the deltas. Only the whole store can be read and watched. */
 export class DeltaStore implements Store {
   readonly #store: Store;
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** By the key of the document. */
   readonly #heads = new Map<string, Head>();
-  readonly #foldTimers = new Map<string, ReturnType<typeof setTimeout>>();
   /** By digest, the most recently stored last. */
   readonly #bases = new Map<string, DeltaBase>();
-  /** The formats that each running node reads, by its `alive/` key. */
-  readonly #readers = new Map<string, string>();
   /** The latest revision that is known of the store. */
   #revision = 0;
-  #isClosed = false;
 
   constructor(store: Store, clock: Pick<Clock, "monotonicMs">) {
     this.#store = store;
@@ -99,15 +83,13 @@ export class DeltaStore implements Store {
       const value = this.#decode(entry) ?? entry.value;
       entries.set(key, { ...entry, value });
     }
-    this.#foldForOldNodes();
     return { revision, entries };
   }
 
   #forgetAllBut(entries: Reading["entries"], revision: number): void {
     this.#revision = revision;
-    this.#readers.clear();
     for (const [key, head] of this.#heads) {
-      if (entries.get(key)?.revision !== head.revision) this.#forget(key);
+      if (entries.get(key)?.revision !== head.revision) this.#heads.delete(key);
     }
   }
 
@@ -140,7 +122,6 @@ export class DeltaStore implements Store {
       this.#note(change, revision);
       changes.push({ key: change.key, value });
     }
-    this.#foldForOldNodes();
     return { revision, changes };
   }
 
@@ -161,26 +142,14 @@ export class DeltaStore implements Store {
     return this.#bases.get(delta.base)?.decode(delta);
   }
 
-  /** Keeps track of which nodes run, and of how documents are stored. */
+  /** Keeps track of how documents are stored. */
   #note({ key, value }: Change, revision: number): void {
-    if (key.startsWith(ALIVE_PREFIX)) {
-      if (value === null) this.#readers.delete(key);
-      else this.#readers.set(key, value);
-    }
     if (!key.startsWith(CLUSTER_PREFIX)) return;
     if (revision <= (this.#heads.get(key)?.revision ?? 0)) return;
-    this.#forget(key);
     const text = value ?? "";
     const base = this.#bases.get(parseDelta(text)?.base ?? "");
     const seenMs = this.#clock.monotonicMs();
     this.#heads.set(key, { revision, seenMs, delta: base && { text, base } });
-    if (base !== undefined) this.#foldLater(key, ORPHAN_MS);
-  }
-
-  #forget(key: string): void {
-    this.#heads.delete(key);
-    clearTimeout(this.#foldTimers.get(key));
-    this.#foldTimers.delete(key);
   }
 
   // -------------------------------------------------------------------- writing
@@ -202,16 +171,11 @@ export class DeltaStore implements Store {
 
   async #write(transaction: Transaction): Promise<Outcome> {
     const outcome = await this.#store.commit(transaction);
-    if (outcome.kind !== "done") return outcome;
-    const { revision } = outcome;
-    const changes = transaction.changes
-      .filter(({ key }) => !key.startsWith(ALIVE_PREFIX));
-    this.#decodeCommit({ revision, changes });
-    for (const { key } of changes) {
-      const head = this.#heads.get(key);
-      if (head?.delta && head.revision === revision) {
-        this.#foldLater(key, BURST_MS);
-      }
+    if (outcome.kind === "done") {
+      this.#decodeCommit({
+        revision: outcome.revision,
+        changes: transaction.changes,
+      });
     }
     return outcome;
   }
@@ -225,8 +189,11 @@ export class DeltaStore implements Store {
       conditions.some((one) =>
         one.key === key && "revision" in one && one.revision === head.revision
       );
-    if (value === null || !isInBurst || !this.#suitsDeltas(value)) {
-      return { conditions: [], changes: wholeChanges(change) };
+    if (value === null || !isInBurst || value.length < DOCUMENT_BYTES_MIN) {
+      return {
+        conditions: [],
+        changes: [change, { key: baseKeyOf(key), value: null }],
+      };
     }
     if (head.delta !== undefined) {
       const text = head.delta.base.encode(value);
@@ -243,66 +210,18 @@ export class DeltaStore implements Store {
     return { conditions: [], changes };
   }
 
-  #suitsDeltas(document: string): boolean {
-    if (document.length < DOCUMENT_BYTES_MIN || this.#hasOldNodes) return false;
-    const shards: Record<string, { readonly nodes: readonly string[] }> =
-      JSON.parse(document).shards;
-    return Object.values(shards).every(({ nodes }) =>
-      nodes.every((node) => this.#readers.has(aliveKey(node)))
-    );
-  }
-
-  get #hasOldNodes(): boolean {
-    return writableFormats(this.#readers.values()).document < DELTA_FORMAT;
-  }
-
-  // -------------------------------------------------------------------- folding
-
-  #foldForOldNodes(): void {
-    if (this.#foldTimers.size === 0 || !this.#hasOldNodes) return;
-    for (const key of this.#foldTimers.keys()) this.#foldLater(key, 0);
-  }
-
-  #foldLater(key: string, delayMs: number): void {
-    if (this.#isClosed) return;
-    clearTimeout(this.#foldTimers.get(key));
-    this.#foldTimers.set(key, setTimeout(() => this.#fold(key), delayMs));
-  }
-
-  /** Writes a document whole that is stored as a delta. */
-  async #fold(key: string): Promise<void> {
-    this.#foldTimers.delete(key);
-    const head = this.#heads.get(key);
-    if (head?.delta === undefined) return;
-    const { text, base } = head.delta;
-    const document = base.decode(parseDelta(text)!);
-    const { kind } = await this.#write({
-      conditions: [{ key, revision: head.revision }, { key, value: text }],
-      changes: wholeChanges({ key, value: document }),
-    });
-    if (kind === "done" || this.#heads.get(key) !== head) return;
-    this.#foldLater(key, ORPHAN_MS);
-  }
-
   openLease(ttlMs: number, onEnded: () => void): Promise<Lease> {
     return this.#store.openLease(ttlMs, onEnded);
   }
 
-  /** Folds what is left, since this may be the last node. The store beneath stays open. */
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    for (const timer of this.#foldTimers.values()) clearTimeout(timer);
-    const keys = [...this.#foldTimers.keys()];
-    await Promise.all(keys.map((key) => this.#fold(key)));
+  /** The store beneath stays open. */
+  close(): Promise<void> {
+    return Promise.resolve();
   }
 }
 
 function baseKeyOf(key: string): string {
   return BASE_PREFIX + key.slice(CLUSTER_PREFIX.length);
-}
-
-function wholeChanges(change: Change): readonly Change[] {
-  return [change, { key: baseKeyOf(change.key), value: null }];
 }
 
 /**

@@ -16,6 +16,9 @@ import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import { answerStrangers, lookUp, type MeetingPlace } from "./meeting.ts";
+import { OutdatedNodes } from "./outdated_nodes.ts";
+import { isOutdated } from "../topology/formats.ts";
+import { UNKNOWN_FACTS } from "../topology/node_facts.ts";
 import { PeerCheck } from "./peer_check.ts";
 import { Publishing } from "./publishing.ts";
 import { ReachReports } from "./reach_reports.ts";
@@ -41,6 +44,7 @@ export class Neighbours {
   readonly heartbeats: HeartbeatThread;
   readonly peerCheck: PeerCheck;
   readonly duplicates: DuplicateCheck;
+  readonly outdated: OutdatedNodes;
   readonly #port: ClusterPort;
   readonly #publishing: Publishing;
   readonly #reports: ReachReports;
@@ -71,6 +75,8 @@ export class Neighbours {
       ...secrets,
       addressOf: (node) => this.#addresses.get(node),
       registeredRun: (node) => this.#nodes.get(node)?.facts.run,
+      isOutdated: (node) =>
+        isOutdated(this.#nodes.get(node)?.facts ?? UNKNOWN_FACTS),
       timeoutMs: () =>
         Math.max(optionsOf(server).clusterNodeTimeout, TIMEOUT_MS_MIN),
       onChange: (node) => {
@@ -85,6 +91,11 @@ export class Neighbours {
     answerStrangers(this.links);
     this.peerCheck = new PeerCheck(server, store, port);
     this.duplicates = new DuplicateCheck(server, identity, port);
+    this.outdated = new OutdatedNodes(
+      port,
+      store,
+      (text) => server.log.cluster.warning(text),
+    );
     this.#reports = new ReachReports(this.links, server.log.cluster);
     this.#publishing = new Publishing(server, this.links);
   }
@@ -113,6 +124,7 @@ export class Neighbours {
   /** Keeps links to the nodes of a view, this one among them. */
   follow(view: ClusterView): void {
     const { me, myShard, nodes } = view;
+    const before = this.#nodes;
     this.#nodes = nodes;
     const addresses = this.#addresses;
     for (const [node, { facts: { ip, busPort } }] of nodes) {
@@ -125,6 +137,11 @@ export class Neighbours {
     if (me !== this.#me) this.links.keep([]);
     this.#me = me;
     this.links.keep(nodes.keys());
+    for (const { id, facts } of before.values()) {
+      // It may have been refused a moment ago, before it registered with its new release.
+      if (isOutdated(facts) && nodes.has(id)) this.links.hurry(id);
+    }
+    this.outdated.follow(view);
     this.#publishing.follow(view);
     this.#reports.follow(view);
     const peers = new Map<string, NodeAddress>();

@@ -1,7 +1,6 @@
 /**
  * Finds entries of the store that a later release has written in a format that this one
- * does not read. The version gate (../topology/formats.ts) keeps them from running nodes,
- * so a node meets them when it is downgraded, or is started with an old program.
+ * does not read. A node meets them when it is downgraded, or is started with an old program.
  */
 
 import type { StoreMirror } from "../metadata_store/store_mirror.ts";

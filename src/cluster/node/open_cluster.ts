@@ -160,9 +160,11 @@ async function openNode(
       log.cluster.warning(duplicateText(server, node, other));
       return undefined;
     }
-    if (!await cluster.neighbours.open()) return undefined;
+    const { neighbours, view } = cluster;
+    if (!await neighbours.outdated.allowStart(view, patience)) return undefined;
+    if (!await neighbours.open()) return undefined;
     if (!await cluster.sentinel.open()) return undefined;
-    cluster.neighbours.peerCheck.start();
+    neighbours.peerCheck.start();
     const reading = cluster.start().then(() => {
       processes?.take(log.cluster);
       // The folder may be there only now.

@@ -2,8 +2,6 @@
  * Reports of masters that cannot reach a node over the cluster bus, for the log. The store
  * tells only whether a node runs; these lines show who is cut off from whom. No decision
  * rests on them.
- *
- * A report is a question, which a node of an earlier release answers with an error.
  */
 
 import type { Links } from "../bus/links.ts";

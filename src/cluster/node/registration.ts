@@ -20,7 +20,7 @@ import {
   type Store,
   StoreError,
 } from "../metadata_store/store.ts";
-import { FORMATS, formatsText } from "../topology/formats.ts";
+import { FORMATS_TEXT } from "../topology/formats.ts";
 import {
   factsText,
   type NodeFacts,
@@ -223,7 +223,7 @@ export class Registration {
     const outcome = await this.#mirror.commit({
       conditions: [{ key, revision }],
       changes: [
-        { key: aliveKey(this.#node), value: formatsText(FORMATS), lease },
+        { key: aliveKey(this.#node), value: FORMATS_TEXT, lease },
         ...facts === undefined ? [] : [{ key, value: facts }],
       ],
     });

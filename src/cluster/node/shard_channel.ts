@@ -1,8 +1,7 @@
 /**
  * The messages of a shard on the cluster bus. They are JSON, except for the two that come all
  * the time. A heartbeat or an acknowledgement that differs from the last one on its connection
- * only in its offset and time travels as those two numbers (delta encoding), if the receiving
- * process has said that it reads them.
+ * only in its offset and time travels as those two numbers (delta encoding).
  */
 
 import { fromBytes } from "../../base/byte_string.ts";
@@ -25,7 +24,7 @@ const DELTAS = "d";
 const DELTA_BYTES = 16;
 const TIME_AT = 8;
 
-/** The field that this channel adds to a base. Earlier releases ignore it. */
+/** The field that marks a message as the base of later deltas. */
 interface Envelope {
   readonly takesDeltas?: true;
 }
@@ -35,8 +34,6 @@ type Base = Heartbeat | Acknowledgement;
 
 /** What this node knows of another's end of the channel. */
 interface Receiver {
-  /** The process that has said that it reads deltas. */
-  deltaRun: string | undefined;
   base: Base | undefined;
   /** The connection that has carried the base. */
   link: Link | undefined;
@@ -109,15 +106,16 @@ export class ShardChannel {
   #receiverOf(node: string): Receiver {
     let receiver = this.#receivers.get(node);
     if (receiver === undefined) {
-      receiver = { deltaRun: undefined, base: undefined, link: undefined };
+      receiver = { base: undefined, link: undefined };
       this.#receivers.set(node, receiver);
     }
     return receiver;
   }
 
-  #sendDelta({ deltaRun, base, link }: Receiver, message: Base): boolean {
-    if (link === undefined || link.peer.run !== deltaRun) return false;
-    if (!differsOnlyInProgress(message, base!)) return false;
+  #sendDelta({ base, link }: Receiver, message: Base): boolean {
+    if (link === undefined || !differsOnlyInProgress(message, base!)) {
+      return false;
+    }
     const isAck = message.kind === "ack";
     const offset = isAck ? message.offset : message.committedOffset;
     this.#numbers.setFloat64(0, offset, true);
@@ -130,10 +128,7 @@ export class ShardChannel {
       fromBytes(payload),
     );
     if (message === undefined) throw new FrameError("invalid shard message");
-    if (message.takesDeltas && isBase(message)) {
-      this.#bases.set(from, message);
-      this.#receiverOf(from.node).deltaRun = from.run;
-    }
+    if (message.takesDeltas && isBase(message)) this.#bases.set(from, message);
     this.#deliver(from.node, message);
   }
 

@@ -5,7 +5,7 @@ import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { AIKV_VERSION } from "../../base/version.ts";
 import { parseRecord } from "../election/record.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
-import { FORMATS, formatsText } from "../topology/formats.ts";
+import { FORMATS_TEXT } from "../topology/formats.ts";
 import {
   type NodeFacts,
   parseFacts,
@@ -365,7 +365,7 @@ export class ViewKeeper {
       run,
       fencedRun: isOwn ? known.fencedRun : "",
       release: AIKV_VERSION,
-      formats: formatsText(FORMATS),
+      formats: FORMATS_TEXT,
     };
   }
 }

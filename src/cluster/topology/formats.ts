@@ -1,10 +1,11 @@
 /**
  * Versions of the formats that the nodes of a cluster share. Each node publishes the
- * highest versions that it reads, and a version is written only while every node reads it
- * (decision 0035). A release reads all lower versions, too.
+ * highest versions that it reads, and refuses nodes that lack one of its own (decision 0035).
+ * Stored values of all lower versions are read too.
  */
 
 import { AIKV_VERSION } from "../../base/version.ts";
+import type { NodeFacts } from "./node_facts.ts";
 
 /** The highest version of each format, by its name; an absent name counts as 0. */
 export type Formats = Readonly<Record<string, number>>;
@@ -13,11 +14,11 @@ export type Formats = Readonly<Record<string, number>>;
 export const FORMATS = {
   /** Messages between nodes. Each connection negotiates its own version. */
   bus: 1,
-  /** The entries of the catalog, and the login of nodes (decision 0035). Version 2 keeps every part on each node. */
+  /** The entries of the catalog, and the login of nodes (decision 0035).  */
   catalog: 2,
   /** The cluster's document. Version 2 is a delta (document_delta.ts). */
   document: 2,
-  /** Feeds of events and the question for key counts (decision 0040). Version 2 counts all subscribers. */
+  /** Feeds of events and the question for key counts (decision 0040). */
   events: 2,
   /** The slot journal in a shard's record (R29, S9 to S11). */
   journal: 1,
@@ -27,19 +28,12 @@ export const FORMATS = {
   search: 1,
   /** The store's keys, and the log of a `file:` store. */
   store: 1,
-  /**
-   * The messages and records of cross-shard transactions. Version 2 adds reads without
-   * locks, the locks of pipelines (T12, T13), and the command that scans by slot. Version 3
-   * adds shares of several clients, and early votes (T3).
-   */
+  /** The messages and records of cross-shard transactions. */
   transactions: 3,
 } as const;
 
 /** One of the formats that this release knows. */
 export type FormatName = keyof typeof FORMATS;
-
-/** The formats of a node that publishes none: those of release 0.2.0. */
-const UNPUBLISHED: Formats = { bus: 1, document: 1, record: 1, store: 1 };
 
 const TITLES: Readonly<Record<FormatName, string>> = {
   bus: "cluster bus protocol",
@@ -64,25 +58,27 @@ export function parseFormats(text: string): Formats {
     .filter((part) => /^[a-z][a-z_]{0,31}=\d{1,9}$/.test(part))
     .map((part) => part.split("="))
     .map(([name, version]) => [name, Number(version)] as const);
-  return entries.length === 0 ? UNPUBLISHED : Object.fromEntries(entries);
+  return Object.fromEntries(entries);
 }
 
-/**
- * The version gate: the highest version of each format that a writer may use.
- * @param readers what each node that has to read it has published
- * @param own the formats of the writer
- */
-export function writableFormats(
-  readers: Iterable<string>,
-  own: Formats = FORMATS,
-): Formats {
-  const all = [...new Set(readers)].map(parseFormats);
+/** The highest version of each format that this node reads, and all that have published these texts. */
+export function commonFormats(published: Iterable<string>): Formats {
+  const all = [...new Set(published)].map(parseFormats);
   return Object.fromEntries(
-    Object.entries(own).map(([name, version]) => [
+    Object.entries(FORMATS).map(([name, version]) => [
       name,
       Math.min(version, ...all.map((formats) => formats[name] ?? 0)),
     ]),
   );
+}
+
+/** The formats that this node publishes. */
+export const FORMATS_TEXT: string = formatsText(FORMATS);
+
+/** Whether a node has registered with a release that lacks a format of this one. */
+export function isOutdated({ run, formats }: NodeFacts): boolean {
+  return run !== "" && formats !== FORMATS_TEXT &&
+    formatsText(commonFormats([formats])) !== FORMATS_TEXT;
 }
 
 /** Says what to do about a version that this release does not read. */

@@ -4,7 +4,6 @@
  */
 
 import { type Approach, hostOf, portOf } from "./endpoints.ts";
-import { formatsText, parseFormats } from "./formats.ts";
 import type { ReplyValue } from "./resp.ts";
 import type { ClusterView, NodeView } from "./view.ts";
 
@@ -115,7 +114,7 @@ export function membersReply(
       ["endpoint", hostOf(facts, approach)],
       ["port", portOf(facts, approach)],
       ["release", facts.release],
-      ["formats", formatsText(parseFormats(facts.formats))],
+      ["formats", facts.formats],
       ["preferred", Number(facts.preferredIn === shardsByNode.get(id)!.id)],
     ])
   );

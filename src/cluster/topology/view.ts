@@ -5,7 +5,7 @@
  */
 
 import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
-import { formatsText, writableFormats } from "./formats.ts";
+import { commonFormats, formatsText } from "./formats.ts";
 import { type NodeFacts, UNKNOWN_FACTS } from "./node_facts.ts";
 import {
   type OwnedSlots,
@@ -145,9 +145,11 @@ export class ClusterView {
 
   /** The highest versions that all nodes read, running or not, as text. */
   get formats(): string {
-    const nodes = [...this.nodes.values()];
+    const registered = this.nodes.values().filter(({ facts }) =>
+      facts.run !== ""
+    );
     return formatsText(
-      writableFormats(nodes.map(({ facts }) => facts.formats)),
+      commonFormats(registered.map(({ facts }) => facts.formats)),
     );
   }
 

@@ -26,9 +26,7 @@ import type { Server } from "../../server/server.ts";
 import { within } from "../../base/sleep.ts";
 import type { CatalogDocument } from "../../cluster/catalog/node/parts.ts";
 import { type Item, SEARCH_ID } from "../../cluster/catalog/entries.ts";
-import { formatsOf } from "../../cluster/catalog/node/catalog_peers.ts";
 
-const FORMAT = 1;
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 30_000;
 
@@ -86,7 +84,7 @@ export class ClusterCatalog implements CatalogDocument {
     if (this.isKnown) return;
     this.#adopted = undefined;
     const { latest } = this.#indexes;
-    if (isEmpty(latest) || !this.#isGateOpen) return;
+    if (isEmpty(latest)) return;
     this.#node.catalog.merge({ ...itemOf(latest), version: 0 });
   }
 
@@ -133,11 +131,6 @@ export class ClusterCatalog implements CatalogDocument {
     });
   }
 
-  /** The format gate of decision 0035. */
-  get #isGateOpen(): boolean {
-    return formatsOf(this.#node.view).search >= FORMAT;
-  }
-
   /** Resolves to the catalog before and after. Rejects with `SearchError`. */
   async #update(
     edit: (catalog: Catalog) => Catalog,
@@ -176,12 +169,6 @@ export class ClusterCatalog implements CatalogDocument {
 
   /** The catalog that a change is based on. */
   #current(): Catalog {
-    if (!this.#isGateOpen) {
-      throw new SearchError(
-        "ERR Search is available once all nodes of the cluster support it. CLUSTER MEMBERS shows their releases",
-        null,
-      );
-    }
     const { catalog: { store }, keeper } = this.#node;
     if (store.get(SEARCH_ID) === undefined) {
       const key = searchKey(keeper.membership.cluster);

@@ -25,7 +25,7 @@ export async function compare(parts: AdminParts): Promise<boolean> {
       `The comparison of ${
         census.nameOf(master)
       } with its replicas is incomplete: ${reason}`,
-      "Run aikv-cluster status. Replicas that are writable, evict keys or run an earlier release are not compared",
+      "Run aikv-cluster status. Replicas that are writable or evict keys are not compared",
     ));
   }
   findings.push(...ofConsistency(await takeCensus(parts)));
@@ -42,12 +42,9 @@ export async function compare(parts: AdminParts): Promise<boolean> {
 /** Resolves to the reason why the comparison is incomplete, if it is. */
 async function compareShard(
   { connections, screen, sleep }: AdminParts,
-  { address, name, info: before }: Report,
+  { address, name }: Report,
   replicas: number,
 ): Promise<string | undefined> {
-  if (before.get("cluster_compare_request") === "") {
-    return "it runs an earlier release";
-  }
   const server = connections.at(address);
   await server.call("CLUSTER", "COMPARE");
   for (;; await sleep(POLL_MS)) {

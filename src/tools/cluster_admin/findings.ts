@@ -300,10 +300,7 @@ export function releaseOf(
   census: Census,
   line: Shard["master"],
 ): string | undefined {
-  const { info, members } = census.reportOf(line) ?? {};
-  if (info === undefined) return undefined;
-  const version = info.get("aikv_version");
-  return members === undefined ? `${version} (earlier build)` : version;
+  return census.reportOf(line)?.info.get("aikv_version");
 }
 
 function* ofReleases(census: Census): Iterable<Finding> {
@@ -321,7 +318,7 @@ function* ofReleases(census: Census): Iterable<Finding> {
   );
   yield warning(
     `The nodes run different releases: ${texts.join("; ")}`,
-    "Upgrade the remaining nodes one at a time; new formats stay off until then",
+    "Upgrade the remaining nodes one  at a time",
   );
 }
 

@@ -63,7 +63,7 @@ async function findingsOf(
   ];
 }
 
-/** One node answers for all. An earlier release, or a user without the command, gives no advice. */
+/** One node answers for all. A user without the command gets no advice. */
 async function slowScripts(
   connections: Connections,
   reports: readonly Report[],

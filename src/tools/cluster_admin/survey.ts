@@ -107,9 +107,7 @@ export async function ask(
       isTls: connections.isTls,
       self,
       lines,
-      members: info.get("cluster_formats") === ""
-        ? undefined
-        : await membersOf(server),
+      members: await membersOf(server),
       info,
       isClusterOk: state.includes("cluster_state:ok"),
       isTrimming: state.includes("active_trim_running:1"),

@@ -6,8 +6,8 @@
 import { busPortOf } from "../../../base/address.ts";
 import { ConnectError } from "../../../base/connect_error.ts";
 import type { ConnectTarget, Stream } from "../../../base/interfaces.ts";
-import type { Identity, Secrets } from "../greeting.ts";
-import { Links } from "../links.ts";
+import type { Secrets } from "../greeting.ts";
+import { Links, type LinksParts } from "../links.ts";
 import { ServicePort } from "../../../server/clients/service_port.ts";
 import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
 import type { Services } from "../../../framework/services.ts";
@@ -20,16 +20,14 @@ export interface NodeAddress {
 }
 
 /** Facts that the links begin with. */
-export interface ClusterPortSettings extends Secrets {
-  readonly self: Identity;
+export interface ClusterPortSettings extends
+  Secrets,
+  Pick<
+    LinksParts,
+    "self" | "registeredRun" | "isOutdated" | "timeoutMs" | "onChange"
+  > {
   /** Where a node is; undefined if that is not known. */
   addressOf(node: string): NodeAddress | undefined;
-  /** The process of a node that the store names, if that is known. */
-  registeredRun?(node: string): string | undefined;
-  /** A link on which nothing is heard for so long is lost. */
-  timeoutMs(): number;
-  /** Called when a node can be sent messages, and when it cannot any more. */
-  onChange?(node: string): void;
 }
 
 /** Listens on the cluster bus port, and connects to those of other nodes. */

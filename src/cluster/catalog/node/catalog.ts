@@ -26,7 +26,7 @@ import {
   UNVERSIONED,
 } from "../entries.ts";
 import { CatalogCopy } from "./catalog_copy.ts";
-import { CatalogPeers, formatsOf } from "./catalog_peers.ts";
+import { CatalogPeers } from "./catalog_peers.ts";
 import { CatalogStore, type Repair } from "./catalog_store.ts";
 import { catalogPathOf } from "./copy_file.ts";
 import { FileEdits } from "./file_edits.ts";
@@ -81,7 +81,7 @@ export class Catalog {
   readonly adopted: Set<string> = new Set();
   /** Search sets it when it opens. */
   document: CatalogDocument | undefined = undefined;
-  /** Every node reads the catalog, and the cluster has slots. */
+  /** The cluster has slots. */
   isOn = false;
   /** It has read the store since it started, or has the entries of a node that has. */
   isCaughtUp = false;
@@ -232,8 +232,7 @@ export class Catalog {
     if (!this.#hasReadStore) this.#hadSlots = hasSlots;
     if (cluster !== this.#cluster && mirror.isRead) this.#enter(cluster);
     this.#hadSlots = hasSlots;
-    this.isOn = formatsOf(view).catalog >= 1 &&
-      view.shards.some(({ slotCount }) => slotCount > 0);
+    this.isOn = view.shards.some(({ slotCount }) => slotCount > 0);
     if (this.#hasReadStore || !mirror.isRead) return;
     this.#hasReadStore = this.isCaughtUp = true;
     this.#mergeStored([
@@ -276,9 +275,7 @@ export class Catalog {
       const [stored, known] = [this.store.get(id), this.copy.get(id)];
       this.#check(id);
       if (!stored) continue;
-      // Release 0.4.0 writes search definitions without a version.
-      const isNew = stored.version === UNVERSIONED &&
-        (!known || this.peers.isMixed && known.value !== stored.value);
+      const isNew = stored.version === UNVERSIONED && !known;
       this.merge(isNew ? { ...stored, version: this.#nextVersion() } : stored);
     }
   }
@@ -431,10 +428,7 @@ export class Catalog {
     if (stored === undefined) return undefined;
     if (!known) return stored && this.#isFlushed(stored) ? null : undefined;
     if (stored !== null) return outranks(known, stored) ? known : undefined;
-    // Release 0.4.0 removes the entries of code that is out of date.
-    const isRemoved = this.#isExpired(id, known.version) ||
-      isCode(known) && this.peers.isMixed;
-    return isRemoved ? void this.#forget(id) : known;
+    return this.#isExpired(id, known.version) ? void this.#forget(id) : known;
   }
 
   /** Whether it is a deletion before the latest ones, and not of a user whom this node's files define. */
@@ -459,10 +453,6 @@ export class Catalog {
   /** A version above all that the store and the running nodes have (C3). */
   #nextVersion(): number {
     const { version } = this.copy;
-    // Release 0.4.0 forgets versions, and relies on their being Unix times.
-    if (this.peers.isMixed) {
-      return Math.max(version + 2, this.#server.clock.nowMs());
-    }
     if (this.peers.hasPulledAll || version >= this.#leapedTo) {
       return version + STEP;
     }

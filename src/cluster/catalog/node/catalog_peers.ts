@@ -5,13 +5,6 @@ import { sleep, within } from "../../../base/sleep.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Entry } from "../../metadata_store/store.ts";
 import type { ViewKeeper } from "../../node/view_keeper.ts";
-import { UNKNOWN_FACTS } from "../../topology/node_facts.ts";
-import {
-  type Formats,
-  parseFormats,
-  writableFormats,
-} from "../../topology/formats.ts";
-import type { ClusterView } from "../../topology/view.ts";
 import {
   batches,
   type CatalogEntry,
@@ -19,7 +12,6 @@ import {
   entryText,
   idOf,
   idOfKey,
-  isCode,
   keyOf,
   parseEntry,
   parseStored,
@@ -28,12 +20,10 @@ import {
 
 /** Carries entries as the store has them, and is answered when the node has applied them. */
 const CHANGED = "catalog-changed";
-/** The same for search definitions. Release 0.4.0 sends no text, and reads the store instead. */
+/** The same for search definitions.  */
 const SEARCH_CHANGED = "search-catalog";
 /** Asks for the entries from a position on, unless they have the digest that follows it. */
 const PULL = "catalog-pull";
-/** The form of `PULL` that release 0.4.0 has, without a digest. */
-const ENTRIES = "catalog-entries";
 /** A change waits so long for the entries of a node that has just connected. */
 const PULL_MS_MAX = 2000;
 /** Longer than it takes the store to notice that a node has gone. */
@@ -48,14 +38,6 @@ export interface Confirmation {
   readonly isUnanimous: boolean;
   /** A node that runs and has not answered. */
   readonly silent: string | undefined;
-}
-
-/** The format gate (decision 0035). A node that is just joining has published nothing yet. */
-export function formatsOf({ nodes }: ClusterView): Formats {
-  return writableFormats(
-    [...nodes.values()].filter(({ facts }) => facts !== UNKNOWN_FACTS)
-      .map(({ facts }) => facts.formats),
-  );
 }
 
 /** What the exchange needs of this node's catalog. */
@@ -75,8 +57,8 @@ export class CatalogPeers {
   readonly #keeper: ViewKeeper;
   readonly #links: Links;
   readonly #local: LocalCatalog;
-  /** The question that each node has answered in full since it connected. */
-  readonly #pulled = new Map<string, string>();
+  /** The nodes whose entries have all been merged since they connected. */
+  readonly #pulled = new Set<string>();
   readonly #pulling = new Map<string, Promise<void>>();
 
   constructor(keeper: ViewKeeper, links: Links, local: LocalCatalog) {
@@ -86,21 +68,11 @@ export class CatalogPeers {
     links.answer(CHANGED, (text) => this.#receive(text));
     links.answer(SEARCH_CHANGED, (text) => this.#receive(text));
     links.answer(PULL, (text) => this.#page(text));
-    links.answer(ENTRIES, (text) => this.#page(text));
   }
 
   get #others(): string[] {
     const { nodes, me } = this.#keeper.view;
     return [...nodes.keys()].filter((node) => node !== me);
-  }
-
-  /** Whether a node has release 0.4.0 or earlier. Its answer counts before a store that may be old. */
-  get isMixed(): boolean {
-    return this.#others.some((node) => {
-      const { facts } = this.#keeper.view.nodes.get(node)!;
-      return this.#pulled.get(node) !== PULL && facts !== UNKNOWN_FACTS &&
-        (parseFormats(facts.formats).catalog ?? 0) < 2;
-    });
   }
 
   get hasPulledAll(): boolean {
@@ -117,11 +89,11 @@ export class CatalogPeers {
   pull(): void {
     for (const node of this.#others) {
       const isDue = !this.#pulled.has(node) && !this.#pulling.has(node) &&
-        this.#links.isLinked(node) && formatsOf(this.#keeper.view).catalog >= 1;
+        this.#links.isLinked(node);
       if (!isDue) continue;
       this.#pulling.set(
         node,
-        this.#pull(node, PULL).finally(() => this.#pulling.delete(node)),
+        this.#pull(node).finally(() => this.#pulling.delete(node)),
       );
     }
   }
@@ -132,15 +104,12 @@ export class CatalogPeers {
     await within(Promise.all(this.#pulling.values()), PULL_MS_MAX, undefined);
   }
 
-  async #pull(node: string, question: string): Promise<void> {
-    const digest = question === PULL ? ` ${this.#digest}` : "";
+  async #pull(node: string): Promise<void> {
+    const digest = this.#digest;
     for (let from = 0;;) {
-      const text = await this.#links.ask(node, question, from + digest).catch(
-        () => undefined,
+      const text = await this.#links.ask(node, PULL, `${from} ${digest}`).catch(
+        () => "",
       );
-      if (text === undefined && question === PULL) {
-        return this.#pull(node, ENTRIES);
-      }
       const [cluster, ...texts]: string[] = JSON.parse(text || "[]");
       if (cluster !== this.#local.cluster()) return;
       if (texts.length === 0) break;
@@ -149,7 +118,7 @@ export class CatalogPeers {
       }
       from += texts.length;
     }
-    this.#pulled.set(node, question);
+    this.#pulled.add(node);
     this.#local.onPulled();
   }
 
@@ -162,11 +131,7 @@ export class CatalogPeers {
 
   #page(text: string): string {
     const [from, digest] = text.split(" ");
-    const { isMixed } = this;
-    // For release 0.4.0, only the store says which code is current.
-    const entries = this.#local.entries()?.flatMap(([, one]) =>
-      isMixed && isCode(one) ? [] : one
-    );
+    const entries = this.#local.entries()?.map(([, entry]) => entry);
     if (entries === undefined) return "";
     const [page = []] = from === "0" && digest === this.#digest ? [] : batches(
       entries.slice(Number(from), Number(from) + STORE_OPERATIONS_MAX),
@@ -186,9 +151,8 @@ export class CatalogPeers {
   }
 
   async #receive(text: string): Promise<string> {
-    if (text === "") await this.#keeper.mirror.refresh();
     this.#keeper.catchUp();
-    const stored: Entry[] = JSON.parse(text || "[]");
+    const stored: Entry[] = JSON.parse(text);
     const entries = stored.flatMap(({ key, value }) => {
       const id = idOfKey(this.#local.cluster(), key);
       if (id === undefined) throw new Error("another cluster");

@@ -50,8 +50,7 @@ export class SharedCode implements CodeCatalog, CodeControl<Call> {
   }
 
   spreads(command: readonly Uint8Array[]): boolean {
-    const { catalog, isStoreWritable } = this.#parts;
-    if (catalog.peers.isMixed || !isStoreWritable()) return false;
+    if (!this.#parts.isStoreWritable()) return false;
     const [container, name, ...args] = command.map(fromBytes);
     const part = /^script$/i.test(container) ? "scripts" : "functions";
     // Shards may have libraries of which the catalog does not know.

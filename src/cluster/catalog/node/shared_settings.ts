@@ -1,7 +1,6 @@
 /** Takes the changes that clients make of users and options to the catalog. */
 
 import { DEFAULT_USER, describeUser, userOfRules } from "../../../acl/mod.ts";
-import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
 import type { Client } from "../../../framework/client.ts";
 import type {
@@ -19,32 +18,25 @@ const TOO_LARGE =
 
 type SettingsHost = Pick<Server, "access" | "config" | "log" | "replication">;
 
-/** Dependencies of {@linkcode SharedSettings}. */
-export interface SharedSettingsParts {
-  readonly catalog: Catalog;
-  /** Shares `notify-keyspace-events` with nodes that have no catalog. */
-  shareEventClasses(client: Client): void;
-}
-
 /** Shares changes that a handler has made on this node already. */
 export class SharedSettings implements SettingsControl<Call> {
   readonly #server: SettingsHost;
-  readonly #parts: SharedSettingsParts;
+  readonly #catalog: Catalog;
 
-  constructor(server: SettingsHost, parts: SharedSettingsParts) {
+  constructor(server: SettingsHost, catalog: Catalog) {
     this.#server = server;
-    this.#parts = parts;
+    this.#catalog = catalog;
   }
 
   /** A node that forwards serves all data, so a change through any of its ports concerns all nodes. */
   covers(client: Client): boolean {
-    return this.#parts.catalog.isOn &&
+    return this.#catalog.isOn &&
       this.#server.config.values.clusterForward &&
       !this.#server.replication.isRelay(client);
   }
 
   noteFile(part: "users" | "options", source: "load" | "save"): void {
-    const { catalog } = this.#parts;
+    const catalog = this.#catalog;
     const { access, config } = this.#server;
     if (!access.isDefaultUnsaved) return catalog.noteFile(part, source);
     // At the next start, `requirepass` makes the default user.
@@ -60,19 +52,13 @@ export class SharedSettings implements SettingsControl<Call> {
 
   share(call: Call, change: SettingsChange, reply: (call: Call) => void): void {
     const { client } = call;
-    const { catalog } = this.#parts;
+    const catalog = this.#catalog;
     const changes = call.isReplay || this.#server.replication.isRelay(client)
       ? []
       : this.#changesOf(client, change).filter((one) =>
         this.covers(client) || catalog.copy.get(idOf(one))
       );
-    if (changes.length === 0) {
-      const isOfEvents = change.options?.some((name) =>
-        lowerCase(name) === "notify-keyspace-events"
-      );
-      if (isOfEvents) this.#parts.shareEventClasses(client);
-      return reply(call);
-    }
+    if (changes.length === 0) return reply(call);
     if (!changes.every(fits)) return call.reply.error(TOO_LARGE);
     if (change.isFromFile) this.#reportReverts(changes);
     const problem = catalog.publish(changes);
@@ -91,7 +77,7 @@ export class SharedSettings implements SettingsControl<Call> {
 
   /** A node's file lacks the changes that only other nodes have saved, which its operator may not know. */
   #reportReverts(changes: readonly Change[]): void {
-    const { copy } = this.#parts.catalog;
+    const { copy } = this.#catalog;
     for (const change of changes) {
       const entry = copy.get(idOf(change));
       if (!entry || copy.configuredOf(idOf(entry)) !== change.value) continue;
@@ -106,7 +92,7 @@ export class SharedSettings implements SettingsControl<Call> {
 
   #changesOf(client: Client, change: SettingsChange): Change[] {
     const { access: { users }, config } = this.#server;
-    const { parts } = this.#parts.catalog;
+    const { parts } = this.#catalog;
     const { clusterSharedPort } = optionsOf(this.#server);
     const isShared = client.localAddress.endsWith(`:${clusterSharedPort}`);
     const changes: Change[] = [];
@@ -136,7 +122,7 @@ export class SharedSettings implements SettingsControl<Call> {
       } else if (scope === "cluster" || scope === "machine" && isShared) {
         const value = parts.options.valueOf(name) ?? null;
         changes.push({ part: "options", name, value });
-      } else if (scope === "machine") this.#parts.catalog.noteOwn(name);
+      } else if (scope === "machine") this.#catalog.noteOwn(name);
     }
     return changes;
   }

@@ -31,14 +31,12 @@ const PROBE_BYTES = 64;
 const MARKER_PROBES_MAX = 16;
 /** The time after which a marker is tried again while writes are paused. */
 const PAUSED_MS = 100;
-/** A part of the refusal that earlier releases send. */
-const UNKNOWN_QUESTION = "does not support the request";
 
 /** It lasts until the leadership ends or a replica has to be compared from the start. */
 export class Comparison {
   /** The replicas that have answered every request, with the slots in which they differ. */
   readonly replicas = new Map<string, Set<number>>();
-  /** Replicas of an earlier release, and those whose options allow them to differ. */
+  /** Replicas whose options allow them to differ. */
   readonly declined = new Set<string>();
   /** Slots in which two or more replicas all agree against this master. */
   readonly outvotedSlots = new Set<number>();
@@ -174,11 +172,7 @@ export class Comparison {
     await Promise.all(ids.map(async (id) => {
       const answer: Answer | null | undefined = await this.#node.links
         .ask(id, QUESTION, text)
-        .then(
-          JSON.parse,
-          (error) =>
-            error.message.includes(UNKNOWN_QUESTION) ? null : undefined,
-        );
+        .then(JSON.parse, () => undefined);
       if (answer === null) this.declined.add(id);
       if (answer) answers.set(id, answer);
       else this.replicas.delete(id);

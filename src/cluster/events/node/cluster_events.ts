@@ -17,7 +17,6 @@ import {
 import type { TrackingRelay } from "../../../server/changes/tracking.ts";
 import { frameOf } from "../../../base/resp/encoder.ts";
 import type { Links } from "../../bus/links.ts";
-import { writableFormats } from "../../topology/formats.ts";
 import { UNKNOWN_FACTS } from "../../topology/node_facts.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { Feed, type FeedParts } from "../feed.ts";
@@ -33,7 +32,6 @@ import {
 import { ClusterKeyspace } from "./cluster_keyspace.ts";
 import { LocalEvents, slotOfName } from "./local_events.ts";
 import { RemoteKeys } from "./remote_keys.ts";
-import { receiveSetting, sendSetting, SETTING } from "./shared_setting.ts";
 import type { Server } from "../../../server/server.ts";
 import type {
   EventsControl,
@@ -66,8 +64,8 @@ export class ClusterEvents
   #view: ClusterView;
   /** The other nodes that have published their facts. */
   #others: readonly string[] = [];
-  /** The version of the format `events` in use; 0 without forwarding. Version 2 has the counted interests. */
-  #version = 0;
+  /** The value of `cluster-forward` for which the interests were collected. */
+  #isOn = false;
   #isClosed = false;
 
   constructor(server: Server, links: Links, view: ClusterView) {
@@ -94,8 +92,7 @@ export class ClusterEvents
         this.#inbox.add(() => pubsub.deliverRelayed("channel", channel, text)),
     });
     this.#notifications.configure(config.values.notifyKeyspaceEvents);
-    receiveSetting(config, links);
-    config.onChange([SETTING, "cluster-forward"], () => {
+    config.onChange(["notify-keyspace-events", "cluster-forward"], () => {
       this.#switch();
       this.#recollect();
       config.settle(this.#confirming);
@@ -121,7 +118,7 @@ export class ClusterEvents
     this.#updateFeeds();
   }
 
-  /** Opens or closes the version gate (decision 0035). */
+  /** Follows the other nodes, and `cluster-forward`. */
   #switch(): void {
     const { config, pubsub } = this.#server;
     const view = this.#view;
@@ -129,17 +126,11 @@ export class ClusterEvents
       id !== view.me && facts !== UNKNOWN_FACTS
     );
     this.#others = others.map(({ id }) => id);
-    const version = !config.values.clusterForward
-      ? 0
-      : writableFormats(others.map(({ facts }) => facts.formats)).events;
-    if (version === this.#version) return;
-    // An older node must not be sent the counted interests, not even their end.
-    this.#interests.countedChannels.clear();
-    this.#interests.countedPatterns.clear();
-    this.#version = version;
+    if (config.values.clusterForward === this.#isOn) return;
+    this.#isOn = !this.#isOn;
     this.#remoteKeys.flush();
     this.#recollect();
-    if (version >= 1) return;
+    if (this.#isOn) return;
     pubsub.endShardChannels((name) =>
       view.ownerOf(slotOfName(name)) !== view.myShard
     );
@@ -148,7 +139,7 @@ export class ClusterEvents
   /** `aikv-follow` is not covered: it needs each node's events in order with its replies. */
   covers(subscriber: Subscriber): boolean {
     const client = subscriber as Client;
-    return this.#version >= 1 && !client.isDirect && !isClusterTool(client) &&
+    return this.#isOn && !client.isDirect && !isClusterTool(client) &&
       client.origin === undefined &&
       !this.#server.replication.isRelay(client);
   }
@@ -164,7 +155,7 @@ export class ClusterEvents
     const isLocal = isAdded && kind !== "shardChannels" &&
       !(this.#notifications.isConfigured && mayHearNotifications(kind, name));
     if (!isLocal) this.#setInterest(client, kind, name, isAdded);
-    if (this.#version >= 2 && kind !== "shardChannels") {
+    if (this.#isOn && kind !== "shardChannels") {
       this.#setInterest(client, COUNTED[kind], name, isAdded, true);
     }
   }
@@ -271,7 +262,7 @@ export class ClusterEvents
   }
 
   #updateFeeds(): void {
-    const isNeeded = this.#version >= 1 && !this.#isClosed &&
+    const isNeeded = this.#isOn && !this.#isClosed &&
       (this.#isWanted || this.#confirming !== undefined);
     const nodes = new Set(isNeeded ? this.#others : []);
     for (const [node, feed] of this.#feeds) {
@@ -344,17 +335,6 @@ export class ClusterEvents
     if (this.#lastChanger !== client) return undefined;
     this.#lastChanger = undefined;
     return this.covers(client) ? this.#confirming : undefined;
-  }
-
-  /** The client has set `notify-keyspace-events`, and some node has no catalog. */
-  shareSetting(client: Client): void {
-    if (!this.covers(client)) return;
-    const { config } = this.#server;
-    const waits = this.#others.flatMap((node) => {
-      const applied = sendSetting(config, this.#links, node);
-      return this.#mayServe(node) ? [applied] : [];
-    });
-    client.port.holdReplies(Promise.all(waits).then(() => {}));
   }
 
   #counts(client: Client): boolean {

@@ -1,13 +1,13 @@
 /**
  * Slots of which this shard may have keys that are worth nothing: a part of what another
- * shard was giving it, or what it has given away. The shard's journal remembers them, or
- * a key of the store beside nodes without journals, so that whoever leads the shard next
- * deletes these keys, and no others.
+ * shard was giving it, or what it has given away. The shard's journal remembers them, so
+ * that whoever leads the shard next deletes these keys, and no others. A store that release
+ * 0.2.0 has written may name such slots in a key of their own.
  */
 
+import { sleep } from "../../../base/sleep.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import { leftOversKey } from "../../topology/store_keys.ts";
-import type { Swap } from "../../metadata_store/store_mirror.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
@@ -21,7 +21,6 @@ const COMMIT_MS = 20;
 export class LeftOvers {
   readonly #node: LocalNode;
   readonly #hasKeys: (slot: number) => boolean;
-  #changing: Promise<void> = Promise.resolve();
   #isClosed = false;
   /** The entry that was read last, as text and as slots. */
   #text = "";
@@ -56,10 +55,7 @@ export class LeftOvers {
 
   /** Remembers more slots; resolves when the store does. */
   add(slots: readonly number[]): Promise<void> {
-    const { journal } = this.#node;
-    return journal.isInUse
-      ? journal.markLeftOvers(slots, true)
-      : this.#change(() => this.withMore(slots));
+    return this.#node.journal.markLeftOvers(slots, true);
   }
 
   /**
@@ -74,7 +70,7 @@ export class LeftOvers {
     await new Promise<void>((saved) => watermark.whenDurable("saved", saved));
     if (shard.leadingEpoch !== leadingEpoch) return;
     while (shard.committedOffset < offset && !this.#isClosed) {
-      await new Promise((resolve) => setTimeout(resolve, COMMIT_MS));
+      await sleep(COMMIT_MS);
       // Another leader deletes them again.
       if (shard.leadingEpoch !== leadingEpoch) return;
     }
@@ -83,51 +79,20 @@ export class LeftOvers {
 
   /** The keys of these slots are gone, or the shard's own. */
   async remove(slots: readonly number[]): Promise<void> {
-    const gone = new Set(slots);
     const unmarked = this.#node.journal.markLeftOvers(slots, false);
-    await this.#change((known) => {
-      const rest = [...known].filter((slot) => !gone.has(slot));
-      return rest.length === known.size ? undefined : this.#swap(rest);
-    });
-    await unmarked;
-  }
-
-  /** The entry with more slots, for a transaction; undefined: it has them. */
-  withMore(slots: readonly number[]): Swap | undefined {
-    const known = this.#stored;
-    const all = new Set([...known, ...slots]);
-    return all.size === known.size ? undefined : this.#swap([...all]);
-  }
-
-  #swap(slots: readonly number[]): Swap {
     const { mirror } = this.#node.keeper;
-    const key = leftOversKey(this.#node.view.myShard.id);
-    const text = slotsText(slots);
-    const revision = mirror.revisionOf(key);
-    return { key, revision, value: text === "" ? null : text };
-  }
-
-  /** Changes come one after another, as each depends on what the store has then. */
-  #change(
-    next: (known: ReadonlySet<number>) => Swap | undefined,
-  ): Promise<void> {
-    return this.#changing = this.#changing.then(() => this.#make(next));
-  }
-
-  async #make(
-    next: (known: ReadonlySet<number>) => Swap | undefined,
-  ): Promise<void> {
-    while (!this.#isClosed) {
+    const gone = new Set(slots);
+    while (!this.#isClosed && !this.#stored.isDisjointFrom(gone)) {
+      const key = leftOversKey(this.#node.view.myShard.id);
+      const value = slotsText([...this.#stored.difference(gone)]) || null;
       try {
-        const swap = next(this.#stored);
-        if (swap === undefined || await this.#node.keeper.mirror.swap([swap])) {
-          return;
-        }
+        await mirror.swap([{ key, revision: mirror.revisionOf(key), value }]);
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
       }
     }
+    await unmarked;
   }
 
   close(): void {

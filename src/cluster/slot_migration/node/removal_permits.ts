@@ -21,8 +21,6 @@ interface Request {
 }
 
 const QUESTION = "may delete slots";
-/** The reply of a release without journals, whose moves are decided by the store alone. */
-const UNKNOWN_QUESTION = "does not know the question";
 /** Pauses between rounds of questions, which double. */
 const RETRY_MS_MIN = 5;
 const RETRY_MS_MAX = 500;
@@ -102,8 +100,8 @@ export class RemovalPermits {
       return parseSlots(
         await links.ask(owner, QUESTION, JSON.stringify(request)),
       );
-    } catch (error) {
-      return String(error).includes(UNKNOWN_QUESTION) ? slots : [];
+    } catch {
+      return [];
     }
   }
 

@@ -24,7 +24,7 @@ import {
   successor,
   withNewerSlots,
 } from "../../topology/generations.ts";
-import { newerFormatOf, writableFormats } from "../../topology/formats.ts";
+import { newerFormatOf } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { Server } from "../../../server/server.ts";
@@ -95,13 +95,9 @@ export class SlotJournal {
     this.#onSettled = onSettled;
   }
 
-  /** Whether this node leads, and no node of the cluster is of a release without journals. */
-  get isInUse(): boolean {
-    if (this.#led === undefined) return false;
-    // Facts that the store has lost must not turn off the journal, which repairs such losses.
-    const published = [...this.#keeper.view.nodes.values()]
-      .flatMap(({ facts }) => facts.run === "" ? [] : [facts.formats]);
-    return writableFormats(published).journal >= 1;
+  /** Whether this node leads its shard, and so can write the journal. */
+  get isLeading(): boolean {
+    return this.#led !== undefined;
   }
 
   /** Whether the document has everything that the journal says, or is about to say. */
@@ -163,7 +159,7 @@ export class SlotJournal {
     if (this.#requested === led.record.journal) this.#requested = undefined;
     const { journal } = this.#parse(led.record.journal ?? "");
     const unapplied = newerSlots(this.#keeper.view.document, journal);
-    const unrecorded = this.isInUse ? this.#unrecordedMigrations(journal) : [];
+    const unrecorded = this.#unrecordedMigrations(journal);
     const slots = [...unapplied, ...unrecorded];
     const isIdle =
       slots.length + this.#departures.length + this.#marks.size === 0;

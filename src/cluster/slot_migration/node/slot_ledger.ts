@@ -6,17 +6,11 @@
 import type { MoveAction, MoveEvent } from "../events.ts";
 import { parseRecord } from "../../election/record.ts";
 import { StoreError } from "../../metadata_store/store.ts";
-import {
-  type ClusterDocument,
-  type DocumentEntry,
-  documentText,
-} from "../../topology/document.ts";
+import { type DocumentEntry, documentText } from "../../topology/document.ts";
 import { changedText } from "../../topology/generations.ts";
 import { giveSlots } from "../../topology/moves.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import type { ClusterView } from "../../topology/view.ts";
-import type { Swap } from "../../metadata_store/store_mirror.ts";
-import type { LeftOvers } from "./left_overs.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 
 type Give = Extract<MoveAction, { readonly kind: "give" }>;
@@ -24,7 +18,6 @@ type Give = Extract<MoveAction, { readonly kind: "give" }>;
 /** Reads and changes the owners of slots for the migration state machine. */
 export class SlotLedger {
   readonly #node: LocalNode;
-  readonly #leftOvers: LeftOvers;
   readonly #tell: (event: MoveEvent) => void;
   /** Node and epoch of each shard's leader, as they were told. */
   readonly #leaders = new Map<string, string>();
@@ -43,11 +36,9 @@ export class SlotLedger {
   /** @param tell is told of tables, leaders and refusals */
   constructor(
     node: LocalNode,
-    leftOvers: LeftOvers,
     tell: (event: MoveEvent) => void,
   ) {
     this.#node = node;
-    this.#leftOvers = leftOvers;
     this.#tell = tell;
   }
 
@@ -148,7 +139,6 @@ export class SlotLedger {
     const { move, revision } = action;
     // The move has yet to hear of a newer table, by which it may resume.
     if (this.#giving.has(move) || revision !== this.#toldRevision) return;
-    if (!this.#node.journal.isInUse) return await this.#giveDirectly(action);
     this.#giving.add(move);
     try {
       await this.#giveByJournal(action);
@@ -177,39 +167,6 @@ export class SlotLedger {
     await journal.giveAway(before, giveSlots(before, slots, to), slots, true);
   }
 
-  /** Beside nodes of a release without journals, one transaction on the document decides. */
-  async #giveDirectly(action: Give): Promise<void> {
-    const { mirror } = this.#node.keeper;
-    for (;;) {
-      const stored = this.#storedAs(action);
-      if (stored === undefined) break;
-      const shards = [this.#me, action.to].map((shard) => ({
-        key: shardKey(shard),
-        revision: mirror.revisionOf(shardKey(shard)),
-      }));
-      const document = giveSlots(stored.document, action.slots, action.to);
-      const left = this.#leftOvers.withMore(action.slots);
-      const outcome = await this.#swap(stored, document, shards, left);
-      if (outcome !== "refused") return;
-      // Perhaps only the set of copies in sync has changed.
-      if (!await this.#isDone(mirror.refresh())) break;
-      const conditions = left === undefined ? shards : [...shards, left];
-      const isSame = conditions.every(({ key, revision }) =>
-        revision === mirror.revisionOf(key)
-      );
-      if (isSame) break;
-    }
-    this.#tell({ kind: "refused", move: action.move });
-  }
-
-  /** The document, if that and the shards' epochs are as the action says. */
-  #storedAs(action: Give): DocumentEntry | undefined {
-    const { stored } = this.#node.keeper.membership;
-    const isSo = stored !== undefined &&
-      this.#numberOf(stored) === action.revision && this.#hasEpochsOf(action);
-    return isSo ? stored : undefined;
-  }
-
   #hasEpochsOf({ epoch, to, toEpoch }: Give): boolean {
     return this.#recordOf(this.#me)?.epoch === epoch &&
       this.#recordOf(to)?.epoch === toEpoch;
@@ -219,24 +176,10 @@ export class SlotLedger {
   async touch(revision: number): Promise<void> {
     const { stored } = this.#node.keeper.membership;
     if (stored === undefined || this.#numberOf(stored) !== revision) return;
-    await this.#swap(stored, stored.document, []);
-  }
-
-  async #swap(
-    { key, revision, document: before }: DocumentEntry,
-    document: ClusterDocument,
-    shards: readonly { readonly key: string; readonly revision: number }[],
-    also?: Swap,
-  ): Promise<"done" | "refused" | "unknown"> {
-    const swaps = [
-      { key, revision, value: changedText(before, document) },
-      ...also === undefined ? [] : [also],
-    ];
-    const conditions = swaps.map(({ key, revision }) => ({ key, revision }));
-    const outcome = await this.#node.keeper.mirror.commit({
-      conditions: [...conditions, ...shards],
-      changes: swaps.map(({ key, value }) => ({ key, value })),
+    const { key, document } = stored;
+    await this.#node.keeper.mirror.commit({
+      conditions: [{ key, revision: stored.revision }],
+      changes: [{ key, value: changedText(document, document) }],
     });
-    return outcome.kind;
   }
 }

@@ -78,7 +78,7 @@ export class SlotMover {
     this.#onStep = onStep;
     this.#view = node.view;
     this.#access = new SlotAccess(node);
-    this.#ledger = new SlotLedger(node, leftOvers, (event) => this.tell(event));
+    this.#ledger = new SlotLedger(node, (event) => this.tell(event));
     this.#arrivals = new Arrivals(node, leftOvers, permits, {
       onBegin: (move, slots, from) =>
         onStep({ kind: "taking", move, slots, from }),

@@ -93,15 +93,6 @@ Deno.test("the same holds for a heartbeat, and a change of roles begins anew", (
   checkDeltas(replica, leader, HEARTBEAT, [{}], 0);
 });
 
-Deno.test("a process of an earlier release gets no deltas", () => {
-  const replica = node();
-  replica.take([["shard", JSON.stringify(HEARTBEAT)]]);
-  assert.deepEqual([ACK, ACK].map(replica.send), [false, false]);
-  const [leader] = pair();
-  leader.connect("downgraded");
-  assert.deepEqual([HEARTBEAT, HEARTBEAT].map(leader.send), [false, false]);
-});
-
 Deno.test("a delta follows only a base that its own connection has carried", () => {
   const [, replica] = pair();
   replica.connect("run");

@@ -1,4 +1,4 @@
-/** Writes of a reshard to the store, and the format that nodes of earlier releases find there. */
+/** Writes of a reshard to the store. */
 
 import { strict as assert } from "node:assert";
 import { parseDocument } from "../../../../src/cluster/topology/document.ts";
@@ -43,16 +43,17 @@ const valuesUnder = (world: World, prefix: string) =>
   [...world.store.database.table.read(prefix).entries.values()]
     .map(({ value }) => value);
 
-/** Whether the store has only what a reader of format 1 understands. */
+/** Whether the store has neither a delta nor a base. */
 const isWhole = (world: World) =>
   valuesUnder(world, "cluster/")
     .every((text) => parseDocument(text).kind !== "damaged") &&
   valuesUnder(world, "cluster-base/").length === 0;
 
-Deno.test("a reshard writes deltas, and leaves the document whole", async () => {
+Deno.test("a reshard writes deltas, and the first change after a pause is whole", async () => {
   await simulate(async (world) => {
     const nodes = await startScattered(world);
     await world.run(6000);
+    await nodes[0].call("CLUSTER", "DELSLOTS", 16383);
     const documentBytes = valuesUnder(world, "cluster/").join("").length;
     const { table } = world.store.database;
     let writtenBytes = 0;
@@ -66,40 +67,30 @@ Deno.test("a reshard writes deltas, and leaves the document whole", async () => 
     assert.ok(!isWhole(world));
     // Whole, it would be 60 times the document.
     assert.ok(writtenBytes < 6 * documentBytes, `${writtenBytes} bytes`);
+    await nodes[0].call("CLUSTER", "ADDSLOTS", 16383);
     nodes[2].kill();
     await nodes[2].start();
     await untilAgreed(world, nodes);
     await world.run(6000);
+    await nodes[2].call("CLUSTER", "DELSLOTS", 2);
     assert.ok(isWhole(world));
+    await nodes[2].call("CLUSTER", "ADDSLOTS", 2);
     await untilAgreed(world, nodes);
   });
 });
 
-Deno.test("no delta is left or written while a node runs that does not read them", async () => {
+Deno.test("a document that is stored as a delta outlasts all nodes", async () => {
   await simulate(async (world) => {
     const nodes = await startScattered(world);
     await reshard(nodes, 0, 2);
+    const slots = await nodes[1].call("CLUSTER", "SLOTS");
+    for (const node of nodes) node.kill();
+    for (const node of nodes) node.files.remove("nodes.conf.copy");
     assert.ok(!isWhole(world));
-    const changes = [{ key: `alive/${"0".repeat(40)}`, value: "" }];
-    world.store.database.commit({ conditions: [], changes });
-    await world.run(100);
-    assert.ok(isWhole(world));
-    await reshard(nodes, 2, 2);
-    assert.ok(isWhole(world));
-  });
-});
-
-Deno.test("a delta whose writer is gone is folded, and none is written while a node is down", async () => {
-  await simulate(async (world) => {
-    const nodes = await startScattered(world);
-    await nodes[2].call("CLUSTER", "DELSLOTS", 2);
-    await nodes[2].call("CLUSTER", "ADDSLOTS", 2);
-    assert.ok(!isWhole(world));
-    nodes[2].kill();
-    await world.run(16_000);
-    assert.ok(isWhole(world));
-    await reshard(nodes, 0, 2);
-    assert.ok(isWhole(world));
+    for (const node of nodes) await node.start();
+    await world.run(2000);
+    await untilAgreed(world, nodes);
+    assert.deepEqual(await nodes[2].call("CLUSTER", "SLOTS"), slots);
   });
 });
 

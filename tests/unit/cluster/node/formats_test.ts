@@ -1,14 +1,14 @@
-/** Nodes of different releases. The test plays the next release by writing to the store. */
+/** Nodes of different releases. The test plays another release by writing to the store. */
 
 import { strict as assert } from "node:assert";
 import { AIKV_VERSION } from "../../../../src/base/version.ts";
 import { Wire } from "../../../../src/cluster/bus/wire.ts";
 import {
+  commonFormats,
   FORMATS,
   formatsText,
   newerFormatOf,
   parseFormats,
-  writableFormats,
 } from "../../../../src/cluster/topology/formats.ts";
 import { unreadiness } from "../../../../src/admin/prometheus/health.ts";
 import { Actor } from "../../../_support/simulation/time.ts";
@@ -27,7 +27,10 @@ import {
 } from "./_nodes.ts";
 
 const OWN = formatsText(FORMATS);
-const NEXT = { ...FORMATS, record: FORMATS.record + 1, witness: 1 };
+const OF_0_5 = {
+  release: "0.5.0",
+  formats: OWN.replace("transactions=3", "transactions=2"),
+};
 
 function put(world: World, key: string, value: string | null): void {
   world.store.database.commit({ conditions: [], changes: [{ key, value }] });
@@ -115,56 +118,66 @@ Deno.test("nodes publish their name, release and formats", async () => {
   });
 });
 
-Deno.test("the next release may write its formats only when the last node is upgraded", async () => {
+/** Has a running node publish the facts of an earlier release. */
+async function playOutdated(world: World, node: SimulatedServer) {
+  const key = `node/${await nodeIdOf(node)}`;
+  // It would publish its own facts again.
+  node.server!.cluster!.keeper.mirror.swap = () => new Promise(() => {});
+  edit(world, key, OF_0_5);
+  await world.run(2000);
+}
+
+Deno.test("an outdated node is refused, named in both logs, and taken back with its keys when it is upgraded", async () => {
   await simulate(async (world) => {
-    const nodes = await startCluster(world, 3);
-    const gate = () =>
-      writableFormats(
-        entriesUnder(world, "node/").map(({ value }) =>
-          JSON.parse(value).formats
-        ),
-        NEXT,
-      );
-    for (const node of nodes) {
-      assert.deepEqual(gate(), { ...FORMATS, witness: 0 });
-      const key = `node/${await nodeIdOf(node)}`;
-      // A node that is down counts, because it may come back with the same program.
-      node.kill();
-      await world.run(6000);
-      assert.deepEqual(gate(), { ...FORMATS, witness: 0 });
-      edit(world, key, { release: "9.0.0", formats: formatsText(NEXT) });
-    }
-    assert.deepEqual(gate(), NEXT);
-    await nodes[0].start();
+    const settings = "cluster-forward yes\nappendonly yes";
+    const [node, old] = await startCluster(world, 2, settings);
+    await node.call("MSET", "a", 1, "b", 2);
+    await playOutdated(world, old);
+    await world.run(20_000);
+    assert.deepEqual(await node.call("CLUSTER", "LINKS"), []);
+    const warnings = node.log.filter((line) => /runs AiKv 0.5.0/.test(line));
+    assert.equal(warnings.length, 1);
+    assert.match(warnings[0], /refused. Stop it, and start it with this/);
+    assert.match(old.log.join(), /UPGRADE_THIS_NODE/);
+    assert.equal(await node.info("cluster_formats"), OF_0_5.formats);
+
+    old.kill();
+    await old.start();
     await world.run(1000);
-    assert.deepEqual(gate(), { ...FORMATS, witness: 0 });
-    assert.equal(await nodes[0].info("cluster_formats"), OWN);
-    const members = String(await nodes[0].call("CLUSTER", "MEMBERS"));
-    assert(members.includes(`9.0.0,formats,${formatsText(NEXT)}`), members);
+    assert.deepEqual(await node.call("MGET", "a", "b"), ["1", "2"]);
+    assert.equal(await node.info("cluster_formats"), OWN);
   });
 });
 
-Deno.test("no slot journal is written while a node does not publish that it reads one", async () => {
+Deno.test("a node starts beside an outdated one only when that has stopped", async () => {
   await simulate(async (world) => {
-    const setting = "cluster-require-full-coverage no";
-    const [first, second] = await startCluster(world, 2, setting);
-    const key = `node/${await nodeIdOf(second)}`;
-    const record = await recordKey(first);
-    const hasJournal = () =>
-      entriesUnder(world, record)[0].value.includes("journal");
-    second.kill();
-    const upgrade = edit(world, key, { release: "", formats: "" });
+    const settings = "cluster-forward yes\nappendonly yes";
+    const [node, old] = await startCluster(world, 2, settings);
+    await node.call("MSET", "a", 1, "b", 2);
+    await playOutdated(world, old);
+    node.kill();
+    const stored = entriesUnder(world, "node/");
+    await assert.rejects(node.start());
+    assert.match(node.log.join(), /0.5.0.*Stop all nodes.*first upgrade them/);
+    assert.deepEqual(entriesUnder(world, "node/"), stored);
+
+    old.kill();
+    for (const one of [node, old]) await one.start();
     await world.run(1000);
-    assert.equal(
-      await first.info("cluster_formats"),
-      "bus=1,catalog=0,document=1,events=0,journal=0,record=1,search=0,store=1,transactions=0",
+    assert.deepEqual(await node.call("MGET", "a", "b"), ["1", "2"]);
+  });
+});
+
+Deno.test("CLUSTER MEET refuses an outdated node", async () => {
+  await simulate(async (world) => {
+    const [old] = await startCluster(world, 1);
+    await playOutdated(world, old);
+    const node = await startNode(world, "new");
+    await assert.rejects(
+      node.call("CLUSTER", "MEET", old.host, 6379),
+      /runs AiKv 0.5.0.*Upgrade its cluster first/,
     );
-    await first.call("CLUSTER", "DELSLOTS", 1);
-    assert(!hasJournal());
-    upgrade();
-    await world.run(1000);
-    await first.call("CLUSTER", "DELSLOTS", 2);
-    assert(hasJournal());
+    assert.equal(await old.info("cluster_known_nodes"), "1");
   });
 });
 
@@ -284,13 +297,13 @@ Deno.test("CLUSTER MEET says that a node speaks only a newer bus protocol", asyn
   });
 });
 
-Deno.test("any published text is read as formats, and opens no gate beyond the own", () => {
+Deno.test("any published text is read as formats, and none in common is beyond the own", () => {
   const part = fc.constantFrom("record", "bus", "=", ",", "0", "7", "-", "x");
   const texts = fc.array(part).map((parts) => parts.join(""));
   fc.assert(fc.property(fc.oneof(texts, fc.string(), fc.json()), (text) => {
     const formats = parseFormats(text);
     assert.deepEqual(parseFormats(formatsText(formats)), formats);
-    for (const [name, version] of Object.entries(writableFormats([text]))) {
+    for (const [name, version] of Object.entries(commonFormats([text]))) {
       assert(version >= 0 && version <= parseFormats(OWN)[name]);
     }
     assert.equal(newerFormatOf("record", text), undefined);

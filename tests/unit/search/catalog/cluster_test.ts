@@ -6,7 +6,6 @@ import {
 } from "../../../_support/simulation/mod.ts";
 import {
   addReplicas,
-  nodeIdOf,
   startCluster,
   startNode,
   untilAgreed,
@@ -146,17 +145,4 @@ Deno.test("a catalog that the store loses is written again, and an unreadable on
     await put(world, key, '{"format":1,"commands":[[1]]}');
     await refuses(node, "FT.DROPINDEX i", /corrupt/);
     assert.deepEqual(await keysOf(node, "i"), []);
-  }));
-
-Deno.test("definitions are refused while a node of an older release is in the cluster", () =>
-  simulate(async (world) => {
-    const [node, old] = await startCluster(world, 2, SETTINGS);
-    const key = `node/${await nodeIdOf(old)}`;
-    old.kill();
-    const [{ value }] = entriesUnder(world, key);
-    await put(world, key, value.replace("search=1,", ""));
-    await refuses(node, CREATE, /once all nodes of the cluster support it/);
-    await old.start();
-    await world.run(500);
-    assert.equal(await run(node, CREATE), "OK");
   }));

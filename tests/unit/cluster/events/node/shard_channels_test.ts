@@ -103,32 +103,3 @@ Deno.test("a subscription is confirmed although a shard is down", async () => {
     assert.deepEqual(await heard(world, client), [`smessage ${far} up`]);
   });
 });
-
-Deno.test("while a node does not read the format, each node keeps to its own events", async () => {
-  await simulate(async (world) => {
-    const { cluster, servers: [first, , third], keys: [, far] } =
-      await startShards(world, "cluster-require-full-coverage no");
-    const subscriber = await listen(first, `SSUBSCRIBE ${far}`);
-    const reader = await listen(first, "CLIENT TRACKING ON", `SET ${far} 1`);
-    // A node that runs would publish its facts again.
-    third.kill();
-    const { database } = world.store;
-    const [{ key, value }] = database.table.read(`node/${cluster.ids[2]}`)
-      .entries.values();
-    const publish = (value: string) =>
-      database.commit({ conditions: [], changes: [{ key, value }] });
-    publish(JSON.stringify({ ...JSON.parse(value), formats: "" }));
-    assert.deepEqual(await heard(world, subscriber), [`sunsubscribe ${far} 0`]);
-    await assert.rejects(subscriber.call("SSUBSCRIBE", far), /MOVED/);
-    assert.deepEqual(await heard(world, reader, `GET ${far}`), [
-      "invalidate null",
-      "1",
-      `invalidate ${far}`,
-    ]);
-    assert.doesNotMatch(String(await first.call("INFO", "keyspace")), /db0/);
-    publish(value);
-    await world.run(1500);
-    assert.deepEqual(await heard(world, reader, `GET ${far}`), ["1"]);
-    await subscriber.call("SSUBSCRIBE", far);
-  });
-});
