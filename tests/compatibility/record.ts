@@ -8,7 +8,8 @@
  * about each before it stopped (`data.json`), and its public names (`names.json`).
  * If the release has `aikv-backup`, `backup` is an archive and `backup.json` its data.
  * `backup_ahead` and `backup_jump` are archives that it wrote under a wrong clock.
- * If it has a cluster catalog, that holds a user and an option.
+ * If it has a cluster catalog, that holds a user and an option. `shards` is a
+ * stopped cluster of three nodes.
  */
 
 import { strict as assert } from "node:assert";
@@ -26,6 +27,7 @@ import {
   writeData,
 } from "./_data.ts";
 import { collectNames } from "./_names.ts";
+import { recordShards } from "./_shards.ts";
 
 /** Fills a directory; half of the data are in a base or in tables, half in the log. */
 async function record(binary: string, form: string, hasBless: boolean) {
@@ -148,6 +150,7 @@ for (const form of Object.keys(FORMS)) {
   data[form] = await record(`${checkout}/bin/aikv-server`, form, hasBless);
 }
 await write("data", data);
+await write("shards", await recordShards(`${golden}/shards`, checkout));
 if (existsSync(`${checkout}/bin/aikv-backup`)) {
   await write("backup", await recordBackup());
   await recordWrongClock();
