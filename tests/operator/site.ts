@@ -133,7 +133,7 @@ export class Site {
   async start(node: Node): Promise<void> {
     this.note(`${node.name} starts`);
     const isCorrupt = node.liedMs !== undefined &&
-      readCopy(node.server.files, "nodes.conf.catalog") === undefined;
+      !readCopy(node.server.files, "nodes.conf.catalog");
     await startOrRepair(this, node);
     for (const setting of this.model.settings) {
       if (isCorrupt) setting.noteCorruptCopy(node.name);

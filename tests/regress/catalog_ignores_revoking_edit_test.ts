@@ -181,27 +181,30 @@ for (const [line, expected] of [["", ""], ["# aikv: generated", "a GET"]]) {
   );
 }
 
-inCluster(
-  "an edit that a corrupt copy hides is reported until the file is loaded",
-  async ({ world, servers }) => {
-    const [node] = servers;
-    await useAclFiles(world, servers, "user app on ~* >one +@all\n");
-    await node.call("ACL", "SETUSER", "app", "-keys");
-    await restart(world, [node], () => {
-      deploy([node], ">two +@read");
-      putText(node, COPY, "corrupt");
-    });
-    assert.match(
-      await problemsOf([node]),
-      /^Ignoring "app" in this node's users,/,
-    );
-    await restart(world, [node]);
-    assert.match(await problemsOf([node]), /^Ignoring "app"/);
-    await node.call("ACL", "LOAD");
-    assert.equal(await problemsOf(servers), "");
-    await assert.rejects(servers[1].call("AUTH", "app", "one"), /WRONGPASS/);
-  },
-);
+for (const loss of ["corrupt", "missing"]) {
+  inCluster(
+    `an edit that a ${loss} copy hides is reported until the file is loaded`,
+    async ({ world, servers }) => {
+      const [node] = servers;
+      await useAclFiles(world, servers, "user app on ~* >one +@all\n");
+      await node.call("ACL", "SETUSER", "app", "-keys");
+      await restart(world, [node], () => {
+        deploy([node], ">two +@read");
+        if (loss === "missing") node.files.remove(COPY);
+        else putText(node, COPY, "corrupt");
+      });
+      assert.match(
+        await problemsOf([node]),
+        /^Ignoring "app" in this node's users,/,
+      );
+      await restart(world, [node]);
+      assert.match(await problemsOf([node]), /^Ignoring "app"/);
+      await node.call("ACL", "LOAD");
+      assert.equal(await problemsOf(servers), "");
+      await assert.rejects(servers[1].call("AUTH", "app", "one"), /WRONGPASS/);
+    },
+  );
+}
 
 for (const isAway of [false, true]) {
   inCluster(

@@ -239,14 +239,14 @@ export class Catalog {
       ...this.store.ids(),
       ...this.copy.all().map(([id]) => id),
     ]);
-    if (this.copy.wasCorrupt) this.#reportDifferences();
+    if (this.copy.wasLost) this.#reportDifferences();
     this.#shareEdits();
   }
 
   /** Without its copy, the node cannot tell an edit from a file that is older than a command. */
   #reportDifferences(): void {
     const { file, values } = this.#server.config;
-    this.copy.wasCorrupt = false;
+    this.copy.wasLost = false;
     if (file !== null) this.edits.reportDifferences("options");
     if (file !== null || values.aclfile !== "") {
       this.edits.reportDifferences("users");
@@ -379,7 +379,12 @@ export class Catalog {
   /** Resolves when merged entries are in force, to whether they are also on disk (C2). */
   async #whenKept(entries: readonly CatalogEntry[]): Promise<boolean> {
     const { config, replyGate, whenSettled } = this.#server;
-    for (const ids = entries.map(idOf);; await sleep(POLL_MS)) {
+    const ids = entries.map(idOf);
+    // An unchanged library keeps its entry, which this node may have failed to apply.
+    for (const id of ids) {
+      if (this.copy.of("functions").has(id)) this.#pending.add(id);
+    }
+    for (;; await sleep(POLL_MS)) {
       await new Promise<void>(whenSettled);
       this.#work();
       // A replica gets functions from its leader.
@@ -530,11 +535,16 @@ export class Catalog {
       let isStored: boolean | undefined = undefined;
       if (this.#hasReadStore && this.#node.isStoreWritable() && leftMs() > 0) {
         await this.peers.whenPulled();
-        const writing = this.store.write(() =>
-          isStored === undefined
-            ? entries = entriesAt(isEdit ? undefined : this.#nextVersion())
-            : []
-        ).then(() => true, (error) => {
+        const write = async (): Promise<void> => {
+          const same = await this.#storedLibrary(changes);
+          if (same !== undefined) return void (entries = [same]);
+          await this.store.write(() =>
+            isStored === undefined
+              ? entries = entriesAt(isEdit ? undefined : this.#nextVersion())
+              : []
+          );
+        };
+        const writing = write().then(() => true, (error) => {
           if (!(error instanceof StoreError)) throw error;
           return false;
         });
@@ -559,6 +569,23 @@ export class Catalog {
     });
     this.#writing = recording;
     return recording;
+  }
+
+  /** The entry of a library that is loaded again unchanged, as applications do at each start. */
+  async #storedLibrary(
+    [change, ...more]: readonly Change[],
+  ): Promise<CatalogEntry | undefined> {
+    const id = idOf(change);
+    const isSame = more.length === 0 && change.part === "functions" &&
+      this.copy.get(id)?.value === change.value;
+    if (!isSame) return undefined;
+    // This node may have missed a change.
+    await this.store.refresh(id);
+    const stored = this.store.get(id);
+    return stored?.value === change.value &&
+        !outranks(this.copy.get(id)!, stored)
+      ? stored
+      : undefined;
   }
 
   /**

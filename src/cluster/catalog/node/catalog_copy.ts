@@ -31,8 +31,8 @@ const GROWTH_BYTES_MIN = 64 * 1024;
 export class CatalogCopy {
   /** The highest version of any entry so far. */
   version = 0;
-  /** The file could not be read at the start. */
-  wasCorrupt = false;
+  /** The node has started without a copy of its own, and so could not find edits. */
+  wasLost = false;
   readonly deletions: Deletions = new Deletions();
   /** The items that have `edits`, and those that have `isIgnored`. */
   readonly edited: Set<string> = new Set();
@@ -109,13 +109,13 @@ export class CatalogCopy {
   open(owner: Owner): CopyFile {
     const copy = readCopy(this.#files, this.#path);
     if (copy === undefined) {
-      this.wasCorrupt = true;
       this.#warn(
         `Cannot read ${this.#path}; taking the catalog from the cluster`,
       );
     }
     // The node may have stopped just after it entered another cluster.
     if (!copy || copy.cluster !== owner.cluster && copy.node !== owner.node) {
+      this.wasLost = true;
       return { ...owner, isPartial: true, items: [] };
     }
     for (const item of copy.items) this.update(item, item);

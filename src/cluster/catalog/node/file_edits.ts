@@ -70,7 +70,7 @@ function reportOf(items: readonly Copied[]): string {
   );
   return `Ignoring ${
     names.join(", ")
-  }, in whole or in part: the edit of the file grants access, repeats one that a command has overridden, or cannot be told from an old value as the catalog's copy was corrupt. ` +
+  }, in whole or in part: the edit of the file grants access, repeats one that a command has overridden, or cannot be told from an old value as the catalog's copy was lost. ` +
     "Apply it with ACL LOAD, ACL SETUSER or CONFIG SET, or discard it with ACL SAVE or CONFIG REWRITE on this node";
 }
 

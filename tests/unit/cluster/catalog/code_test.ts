@@ -123,3 +123,43 @@ inCluster(
     await assert.rejects(node.call("EVALSHA", sha, 0), /NOSCRIPT/);
   },
 );
+
+inCluster(
+  "loading an unchanged library writes to the store only if that has another",
+  async ({ world, servers, cluster }) => {
+    const load = (node) =>
+      node.call("FUNCTION", "LOAD", "REPLACE", library("one", 1));
+    const { database } = world.store;
+    const stored = () => [...database.table.read("catalog/").entries.values()];
+    await load(servers[0]);
+    const before = stored();
+    for (const node of servers) await load(node);
+    await world.run(1000);
+    assert.deepEqual(stored(), before);
+
+    // A change that no node has heard of yet.
+    const [{ key, value }] = before;
+    const entry = JSON.parse(value);
+    const later = {
+      ...entry,
+      version: entry.version + 1024,
+      value: library("one", 2),
+    };
+    world.network.separate(servers[0].machine, world.store.machine);
+    database.commit({
+      conditions: [],
+      changes: [{ key, value: JSON.stringify(later) }],
+    });
+    const loading = load(servers[0]);
+    await world.run(100);
+    world.network.heal();
+    await loading;
+    await world.run(1000);
+    for (const at of [0, 1, 2]) {
+      assert.equal(
+        await servers[2].call("FCALL", "one", 1, cluster.key(at)),
+        1,
+      );
+    }
+  },
+);
