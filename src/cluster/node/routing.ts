@@ -470,13 +470,11 @@ export class Routing {
     if (maySpan && followsPatterns(this.#server.core, entry)) {
       return SCRIPT_SPANS;
     }
-    const isLocked = this.guard.isAny &&
-      this.guard.isLocked(
-        client,
-        entry,
-        entry.flagBits,
-        this.#slotsOf(client, entry),
-      );
+    const { guard } = this;
+    if (!guard.isAny) return undefined;
+    const slots = this.#slotsOf(client, entry);
+    const isLocked = guard.isLocked(client, entry, entry.flagBits, slots) ||
+      script.mayEscape && guard.isReserved(client, entry, slots);
     return isLocked ? SCRIPT_LOCKED : undefined;
   }
 

@@ -33,8 +33,7 @@ export interface ChannelsParts {
   /** A new mark of this node's own participant. */
   newMark(): number;
   hasRoom(bytes: number): boolean;
-  /** A key of a waiter has changed. */
-  onWake(waiter: string): void;
+  onWake(waiter: string, channel: Channel, key: string | undefined): void;
   onLost(channel: Channel): void;
 }
 
@@ -75,7 +74,9 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   }
 
   onMessage({ number, message }: Numbered<Reply>): void {
-    if (message.status === "wake") return this.#parts.onWake(message.text);
+    if (message.status === "wake") {
+      return this.#parts.onWake(message.text, this, message.results[0]?.reply);
+    }
     this.mark = Math.max(this.mark, message.seen?.mark ?? 0);
     this.#asked.take(number)?.take(message);
   }

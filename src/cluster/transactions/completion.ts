@@ -30,7 +30,7 @@ export class Completion {
     this.askApplied(channel);
   }
 
-  /** Has `onApplied` wait for a participant, and for the blocked moves that it has woken. */
+  /** Has `onApplied` wait for a participant, and for the blocked clients that it has woken. */
   askApplied(channel: Channel): void {
     this.#unapplied++;
     const request = { kind: "applied", id: this.#id, anchors: [] } as const;

@@ -7,7 +7,14 @@ import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { PATIENCE_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import type { Contention } from "./contention.ts";
-import { BLOCKED, OutcomeUnknown, Refusal, Retry, TOO_SLOW } from "./errors.ts";
+import {
+  BLOCKED,
+  HAS_WAITER,
+  OutcomeUnknown,
+  Refusal,
+  Retry,
+  TOO_SLOW,
+} from "./errors.ts";
 import type { GatheringParts } from "./gathering.ts";
 import type { Author, RunKind } from "./messages.ts";
 import {
@@ -16,12 +23,16 @@ import {
   type TransactionWaiter,
 } from "./transaction.ts";
 import { ReplyClaim, type ReplyRoom } from "../forwarding/reply_room.ts";
-import { RESERVATION_MS, URGENT } from "./waiters.ts";
+import { BATCHED, URGENT } from "./waiters.ts";
 
 const RETRY_MS_MIN = 2;
 const RETRY_MS_MAX = 100;
 /** A transaction that meets other locks at each attempt then locks everything, and so ends. */
 const CONFLICTS_MAX = 8;
+/** After so long, ordinary commands stop overtaking a transaction that yields to woken clients. */
+const YIELD_MS_MAX = 20;
+/** The pause between its attempts doubles only so often. */
+const YIELD_DOUBLINGS_MAX = 2;
 const SWEEP_MS = 250;
 const COMMIT_DECAY = 0.9;
 /** A batch is stuck after this time, and that of so many commits before it. */
@@ -50,8 +61,6 @@ export class Job {
   /** The time lost to earlier attempts, and that in which this one had no reply. */
   waitedMs = 0;
   isCancelled = false;
-  /** Its client has been woken. Yielding to another such client could be a deadlock. */
-  isWoken = false;
   /** Only a conflict is followed by another attempt. Its owner has another way to try. */
   isHasty = false;
   /** That of its kind, if it is a batch. */
@@ -60,6 +69,13 @@ export class Job {
   constructor(kind: RunKind = "run", waiter?: TransactionWaiter) {
     this.kind = kind;
     this.waiter = waiter;
+  }
+
+  /** Tells participants how to treat it beside blocked clients. */
+  get idSuffix(): string {
+    const isUrgent = this.waiter?.hasTurn ?? this.waitedMs > YIELD_MS_MAX;
+    return (this.isHasty && this.kind === "run" ? BATCHED : "") +
+      (isUrgent ? URGENT : "");
   }
 
   get hasMostlyWaited(): boolean {
@@ -141,10 +157,9 @@ export class Coordinator {
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
     let patientUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
-      const isUrgent = job.isWoken || job.waitedMs > RESERVATION_MS;
       const claim = new ReplyClaim(this.#parts.replyRoom);
       const attempt = job.attempt = new Transaction({
-        id: this.newId() + (isUrgent ? URGENT : ""),
+        id: this.newId() + job.idSuffix,
         kind: job.kind,
         map: this.#parts.map(),
         latestMap: this.#parts.map,
@@ -188,7 +203,9 @@ export class Coordinator {
         }
         job.waitedMs = nowMs - beganMs;
         this.figures.retried++;
-        if (!error.isConflict) await backOff(retries);
+        if (error.message === HAS_WAITER) {
+          await backOff(Math.min(retries, YIELD_DOUBLINGS_MAX));
+        } else if (!error.isConflict) await backOff(retries);
         else if (++needed.conflicts >= CONFLICTS_MAX) {
           needed.whole = "exclusive";
         }

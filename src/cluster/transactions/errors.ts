@@ -17,6 +17,9 @@ export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
 export const NOT_SERVING =
   "CLUSTERDOWN The node that serves the keys is not available";
 
+/** Pipelines then run one command after another, batches one by one, and transactions again. */
+export const HAS_WAITER = "TRYAGAIN A blocked client waits for one of the keys";
+
 /** The time is up, and most of it was spent waiting. */
 export const BLOCKED =
   "BUSY The cross-shard transaction waited too long for locked keys or for a shard's reply, and was rolled back";

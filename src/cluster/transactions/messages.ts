@@ -78,7 +78,7 @@ export interface RunRequest {
   readonly mark?: number;
 }
 
-/** The requests after the trials. Each names a transaction, except `rest` and `unwait`. */
+/** The requests after the trials. Each names a transaction or a waiter. */
 const CONTROLS = [
   /** T4, T5. `anchors` has the decider's, if there is one. */
   "vote",
@@ -97,7 +97,10 @@ const CONTROLS = [
   "rest",
   /** A waiter waits no more. */
   "unwait",
-  /** Is answered when the `commit` or `decide` before it has been applied, and the moves that it woke have ended. */
+  /**
+   * Is answered when the `commit` or `decide` before it has been applied, and the clients that it
+   * woke are served. For a waiter: when the step that has woken it is over (node/reservations.ts).
+   */
   "applied",
 ] as const;
 
@@ -147,7 +150,7 @@ const STATUSES = [
   "retry",
   /** The transaction fails with the error `text`. */
   "failed",
-  /** No reply: a key of the waiter `text` has changed. */
+  /** No reply: the waiter `text` is to try again. A result is the key at which it has its turn. */
   "wake",
   /** After `read`. */
   "seen",
@@ -164,12 +167,20 @@ export interface Reply {
   readonly seen?: { readonly mark: number; readonly stale: readonly number[] };
 }
 
-/** The text of a decider's `committed` if that may have woken a move, so that `applied` should follow. */
+/** The text of a decider's `committed` if that has woken a client, so that `applied` should follow. */
 export const WOKE = "woke";
 
 /** A reply without results. */
 export function statusReply(status: Reply["status"], text = ""): Reply {
   return { status, text, anchor: 0, slotCount: 0, results: [] };
+}
+
+/** Wakes a waiter. Without a key, the participant has forgotten it. */
+export function wakeReply(waiter: string, key?: string): Reply {
+  const results = key === undefined
+    ? []
+    : [{ reply: key, hasEffects: false, wait: undefined }];
+  return { ...statusReply("wake", waiter), results };
 }
 
 /** The bytes of a reply's results. */

@@ -54,6 +54,8 @@ export interface Piece {
 /** The client that a blocked command is run for. */
 export interface TransactionWaiter {
   readonly id: string;
+  /** A slot is reserved for it, so it does not yield to the reservations of others. */
+  readonly hasTurn: boolean;
   /** The participant at the other end may now know of the waiter. */
   note(channel: Channel): void;
 }
@@ -78,7 +80,7 @@ class Branch {
   channel: Channel | undefined = undefined;
   status: Reply["status"] = "read";
   anchor = 0;
-  /** As the decider, it may have woken a blocked move. */
+  /** As the decider, it has woken a blocked client. */
   hasWoken = false;
   slotCount = 0;
   rollBackTo: number | undefined = undefined;

@@ -9,14 +9,27 @@ import { TIMER_MS_MAX } from "../../base/limits.ts";
 import type { Channel } from "./channels.ts";
 import type { TransactionWaiter } from "./transaction.ts";
 
-/** The longest that a slot is reserved for one woken client, and that a transaction yields to such. */
+/** The longest that a slot is kept for one woken client. */
 export const RESERVATION_MS = 1000;
 
-/** Ends the ID of a transaction that does not yield to reservations. */
+/** Ends the ID of a woken client's transaction, and of one that has yielded to those for long. */
 export const URGENT = "u";
+/** Stands before that if a transaction has the commands of several clients, or of a pipeline. */
+export const BATCHED = "b";
 
 export function isUrgent(transactionId: string): boolean {
   return transactionId.endsWith(URGENT);
+}
+
+export function isBatched(transactionId: string): boolean {
+  return transactionId.endsWith(BATCHED) ||
+    transactionId.endsWith(BATCHED + URGENT);
+}
+
+/** A key at which a waiter has its turn, and the participant that has said so. */
+interface WakeUp {
+  readonly key: string;
+  readonly channel: Channel;
 }
 
 /** Why a wait has ended. */
@@ -26,6 +39,9 @@ export type WaitEnd = "woken" | "timeout" | "error";
 export class Waiter implements TransactionWaiter {
   readonly id: string;
   readonly channels: Set<Channel> = new Set();
+  #wakeUps: readonly WakeUp[] = [];
+  /** Those that the last attempt has known of. */
+  #used: readonly WakeUp[] = [];
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** The reason to end the wait, if one has come since the last attempt began. */
   #end: WaitEnd | undefined = undefined;
@@ -40,6 +56,43 @@ export class Waiter implements TransactionWaiter {
     this.channels.add(channel);
   }
 
+  get hasTurn(): boolean {
+    return this.#wakeUps.length > 0;
+  }
+
+  /** The keys at which it has its turn, for an attempt that is about to look at them. */
+  useTurn(): readonly string[] {
+    this.#used = this.#wakeUps;
+    return this.#used.map(({ key }) => key);
+  }
+
+  /** @param key undefined if the participant has forgotten the waiter */
+  wake(channel: Channel, key: string | undefined): void {
+    this.#wakeUps = key === undefined
+      ? this.#wakeUps.filter((one) => one.channel !== channel)
+      : [...this.#wakeUps, { key, channel }];
+    this.end("woken");
+  }
+
+  /** It has been served: ends its turn, and resolves when the step that has woken it is over. */
+  async endTurn(): Promise<void> {
+    const sources = new Set(this.#used.map(({ channel }) => channel));
+    if (sources.size === 0) return;
+    const steps = sources.values().map((channel) =>
+      new Promise((resolve) => {
+        channel.ask({ kind: "applied", id: this.id, anchors: [] }, resolve);
+        channel.tell("unwait", this.id);
+        this.channels.delete(channel);
+      })
+    );
+    let timer: ReturnType<typeof setTimeout> | undefined = undefined;
+    await new Promise((resolve) => {
+      timer = setTimeout(resolve, RESERVATION_MS);
+      Promise.all(steps).then(resolve);
+    });
+    clearTimeout(timer);
+  }
+
   /** Ends the present or the next wait. Being woken does not undo another reason. */
   end(reason: WaitEnd): void {
     if (this.#end === undefined || this.#end === "woken") this.#end = reason;
@@ -48,6 +101,8 @@ export class Waiter implements TransactionWaiter {
 
   /** Waits after an attempt; the times are on the monotonic clock. */
   async wait(untilMs: number, againAtMs: number): Promise<WaitEnd> {
+    this.#wakeUps = this.#wakeUps.filter((one) => !this.#used.includes(one));
+    this.#used = [];
     for (const channel of this.channels) channel.tell("rest", this.id);
     for (;;) {
       const nowMs = this.#clock.monotonicMs();
@@ -88,14 +143,14 @@ export class Waiters {
     for (const channel of channels) channel.tell("unwait", id);
   }
 
-  wake(id: string): void {
-    this.#waiters.get(id)?.end("woken");
+  wake(id: string, channel: Channel, key: string | undefined): void {
+    this.#waiters.get(id)?.wake(channel, key);
   }
 
   /** The participant behind a lost channel has forgotten its waiters. */
   noteLost(channel: Channel): void {
     for (const waiter of this.#waiters.values()) {
-      if (waiter.channels.delete(channel)) waiter.end("woken");
+      if (waiter.channels.delete(channel)) waiter.wake(channel, undefined);
     }
   }
 }

@@ -45,6 +45,14 @@ export interface KeyWatcher {
   wake(writer: Client | undefined): boolean;
 }
 
+/** Keeps keys for woken clients that cannot be served at once, in a cluster that forwards. */
+export interface KeyReservations {
+  /** Whether a client of another node has its turn to take from the key. */
+  isTaken(key: string): boolean;
+  /** Keeps other clients from a key whose woken client has been held up for so long; false if not. */
+  keep(key: string, heldMs: number, writer: Client | undefined): boolean;
+}
+
 type Waiter = Waiting | KeyWatcher;
 
 /** A client that waits. */
@@ -65,6 +73,8 @@ class Waiting implements Blocked, Deadline {
   againAtMs = Infinity;
   /** Its command was to be run again while it was held up. */
   isDue = false;
+  /** Since when it has been held up, on the monotonic clock. */
+  heldSinceMs: number | undefined = undefined;
 
   constructor(
     keys: BlockedKeys,
@@ -130,6 +140,7 @@ class Waiting implements Blocked, Deadline {
 /** All clients that wait for keys. */
 export class BlockedKeys implements Blocking, KeyListener {
   readonly isSelective = true;
+  reservations: KeyReservations | undefined = undefined;
   readonly #services: Services;
   readonly #outcomes: Outcomes;
   readonly #changeLog: ChangeLog;
@@ -184,6 +195,14 @@ export class BlockedKeys implements Blocking, KeyListener {
   #clients(): Waiting[] {
     const all = new Set(this.#lines.all().flatMap(({ waiters }) => waiters));
     return [...all].filter((one) => one instanceof Waiting);
+  }
+
+  get isAny(): boolean {
+    return this.#lines.count > 0;
+  }
+
+  isWaitedFor(db: number, key: string): boolean {
+    return this.#lines.find(db, key) !== undefined;
   }
 
   /** Whether clients may have to be served. */
@@ -349,13 +368,16 @@ export class BlockedKeys implements Blocking, KeyListener {
     const { hasChanged, tickets } = line;
     line.hasChanged = line.isReady = false;
     let isReserved = false;
+    let isKept = false;
     walk:
     for (let i = line.skipLeft(), end = tickets.length; i < end; i++) {
       if (i > 0 && tickets[i] === tickets[i - 1]) continue;
       for (let place = tickets[i].first; place; place = place.next) {
         const one = place.waiter;
         if (one instanceof Waiting) {
+          if (isKept) continue;
           if (!this.#offer(one, line)) break walk;
+          isKept = one.isDue && this.#keep(one, line, current);
         } else if (one !== undefined && (one.hasNews || hasChanged)) {
           one.hasNews = true;
           if (isReserved && one.consumes) continue;
@@ -386,6 +408,25 @@ export class BlockedKeys implements Blocking, KeyListener {
     return true;
   }
 
+  /** Whether a key is kept for a woken client that is held up. */
+  #keep(waiting: Waiting, line: Line<Waiter>, writer?: Client): boolean {
+    const { clock, core } = this.#services;
+    const entry = core.tryFind(line.db, line.key);
+    if (!this.#mayServe(entry, waiting)) return false;
+    const nowMs = clock.monotonicMs();
+    const heldMs = nowMs - (waiting.heldSinceMs ??= nowMs);
+    return this.reservations?.keep(line.key, heldMs, writer) ?? false;
+  }
+
+  /** Whether a client would take an element whose key is reserved for another. */
+  #wouldOvertake({ lines }: Waiting): boolean {
+    const { reservations } = this;
+    return reservations !== undefined &&
+      lines.some(({ db, key }) =>
+        reservations.isTaken(key) && this.#services.core.tryFind(db, key) !== 0
+      );
+  }
+
   /** If the key cannot be read, the command is run, and replies with the error. */
   #mayServe(entry: number | undefined, { options }: Waiter): boolean {
     const { core, core: { x } } = this.#services;
@@ -413,7 +454,8 @@ export class BlockedKeys implements Blocking, KeyListener {
     // Without memory for its arguments it goes on waiting.
     if (x.framePush() === 0) return;
     if (x.frameLoad(frame) !== 0) {
-      waiting.isDue = this.#admission.holdsWoken(client, entry);
+      waiting.isDue = this.#admission.holdsWoken(client, entry) ||
+        this.#wouldOvertake(waiting);
       if (waiting.isDue) {
         line.wantsAbsence = true;
         this.#paused.add(line);
@@ -421,6 +463,7 @@ export class BlockedKeys implements Blocking, KeyListener {
         return;
       }
       this.#woken = waiting;
+      waiting.heldSinceMs = undefined;
       client.unpark(waiting);
       client.port.selectOutput();
       client.waitsUntilMs = waiting.untilMs;

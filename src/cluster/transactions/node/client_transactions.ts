@@ -9,7 +9,13 @@ import { getKeys } from "../../../framework/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
-import { BLOCKED, Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
+import {
+  BLOCKED,
+  HAS_WAITER,
+  Refusal,
+  TOO_LARGE,
+  TOO_SLOW,
+} from "../errors.ts";
 import { MAY_BLOCK, type Statement } from "../statement.ts";
 import {
   type CommandFacts,
@@ -18,6 +24,7 @@ import {
 } from "../statements/context.ts";
 import { execute, probe } from "../statements/execute.ts";
 import { sortLookupsOf } from "../statements/gather.ts";
+import { narrowed } from "../statements/pops.ts";
 import { errorReply } from "../statements/resp.ts";
 import { Waiter, type Waiters } from "../waiters.ts";
 import { RelayedScript } from "./relayed_script.ts";
@@ -533,6 +540,15 @@ export class ClientTransactions {
         checkedVersion = access.version;
         this.#checkPermissions(client, statement);
       }
+      if (waiter.hasTurn) {
+        const own = await narrowed(context, statement, () => waiter.useTurn());
+        const [outcome] = await execute(context, [own], random);
+        const { reply, wait } = outcome;
+        if (wait === undefined || own === statement) return outcome;
+        // The turn has come to nothing, and the other keys have not been looked at.
+        waiter.end("woken");
+        return { reply, wait: { ...wait, statement } };
+      }
       const idle = mayBeIdle && await probe(context, statement, random);
       if (idle) return idle;
       mayBeIdle = false;
@@ -546,7 +562,7 @@ export class ClientTransactions {
       } catch (error) {
         // A wait for locks may last as long as the wait for elements.
         const isSlow = error instanceof Refusal &&
-          (error.message === BLOCKED || error.message === TOO_SLOW);
+          [BLOCKED, HAS_WAITER, TOO_SLOW].includes(error.message);
         if (!isSlow) throw error;
         const { timeoutMs } = this.#facts.traitsOf(statement);
         const endMs = untilMs ?? startMs + (timeoutMs?.(statement.args) ?? 0);
@@ -555,7 +571,7 @@ export class ClientTransactions {
         throw end === "error" ? new Refusal(UNBLOCKED) : error;
       }
       const { reply, wait } = outcome;
-      if (wait === undefined) return reply;
+      if (wait === undefined) return await waiter.endTurn().then(() => reply);
       this.#busyWorkers.delete(client);
       ({ statement } = wait);
       untilMs ??= wait.timeoutMs === 0 ? Infinity : startMs + wait.timeoutMs;
@@ -564,7 +580,6 @@ export class ClientTransactions {
       if (end === "timeout") return reply;
       if (end === "error") throw new Refusal(UNBLOCKED);
       mayBeIdle = false;
-      job.isWoken = true;
     }
   }
 }

@@ -16,7 +16,13 @@ import {
 } from "../../../base/transient_map.ts";
 import type { TransactionLedger } from "../../../persistence/mod.ts";
 import { NO_ROOM, SHORT_REPLY_BYTES } from "../../forwarding/reply_room.ts";
-import { NOT_SERVING, Refusal, Retry, TOO_LARGE } from "../errors.ts";
+import {
+  HAS_WAITER,
+  NOT_SERVING,
+  Refusal,
+  Retry,
+  TOO_LARGE,
+} from "../errors.ts";
 import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
 import {
   type Author,
@@ -32,6 +38,7 @@ import {
   WOKE,
 } from "../messages.ts";
 import { RedoLog } from "../redo_log.ts";
+import { isBatched, isUrgent } from "../waiters.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import type { SlotGuard } from "./slot_guard.ts";
@@ -64,8 +71,8 @@ export class Branch implements Workspace {
   /** `committed`: that is known, but could not be applied yet. */
   state: "running" | "prepared" | "in doubt" | "committed" = "running";
   hasWarned = false;
-  /** Called when its locks are released after a commit. */
-  onReleased: (() => void) | undefined = undefined;
+  /** The ID of its blocked client, if it has one. */
+  waiter = "";
   author: Author | undefined = undefined;
 
   /** @param session undefined if an earlier leader has prepared it */
@@ -78,6 +85,10 @@ export class Branch implements Workspace {
     this.locks = new HeldLocks(!isHold);
   }
 
+  get isBatched(): boolean {
+    return isBatched(this.id);
+  }
+
   get hasWrites(): boolean {
     return this.mayHaveWritten && !this.redo.isEmpty;
   }
@@ -85,8 +96,6 @@ export class Branch implements Workspace {
 
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
-/** No client sees this: pipelines then run one command after another, and transactions try again. */
-const HAS_WAITER = "TRYAGAIN A blocked client waits for one of the keys";
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
 
 /** A vote with a record, and a decision, wait for the disk (T11). */
@@ -114,8 +123,8 @@ export class Participant {
   readonly #storage: Pick<Storage, "defersWrites">;
   readonly #ledger: TransactionLedger;
   readonly #branches = new TransientMap<string, Branch>();
-  /** By transaction: resolves when the blocked moves that its commit has woken have ended. */
-  readonly #moves = new Map<string, Promise<unknown>>();
+  /** By transaction: resolves when the blocked clients that its commit has woken are served. */
+  readonly #waking = new Map<string, Promise<unknown>>();
   /** Decisions that every participant has applied; they are removed together. */
   #finished: string[] = [];
   /** The epoch in which this node leads. */
@@ -263,6 +272,7 @@ export class Participant {
     const workspace: Workspace = {
       redo: new RedoLog(),
       nowMs: clock.nowMs(),
+      isBatched: false,
       mayHaveWritten: false,
       replayedBytes: 0,
     };
@@ -312,7 +322,7 @@ export class Participant {
     if (isFirst && !this.#branches.has(id)) {
       const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
       const isHold = request.kind === "hold";
-      if (isHold && this.#guard.reservations.overtakesWaiter(wanted)) {
+      if (isHold && this.#guard.reservations.mayWake(wanted)) {
         throw new Refusal(HAS_WAITER);
       }
       const added = new Branch(id, session, untilMs, isHold);
@@ -324,6 +334,7 @@ export class Participant {
     }
     const branch = this.#running(session, id);
     branch.author = request.author;
+    branch.waiter = request.waiter;
     const isFree = isFirst && this.#locks.isFree(wanted);
     if (isFree) this.#locks.grant(branch.locks, wanted);
     if (isFirst ? isFree : this.#locks.tryLock(branch.locks, wanted)) {
@@ -411,7 +422,7 @@ export class Participant {
         this.#decide(this.#running(session, id), anchors);
         return session.replyCommitted(
           number,
-          statusReply("committed", this.#moves.has(id) ? WOKE : ""),
+          statusReply("committed", this.#waking.has(id) ? WOKE : ""),
           // The only shard that writes loses all of the transaction, or nothing.
           anchors.length > 0 ? "synced" : undefined,
         );
@@ -423,7 +434,9 @@ export class Participant {
       case "applied": {
         const reply = (): void =>
           session.reply(number, statusReply("released"));
-        return void (this.#moves.get(id)?.then(reply) ?? reply());
+        const served = this.#waking.get(id) ??
+          this.#guard.reservations.whenStepEnds(id);
+        return void (served?.then(reply) ?? reply());
       }
       case "outcome":
         return answer(this.#outcome(id, anchors));
@@ -450,6 +463,7 @@ export class Participant {
     const { effects } = this.#server;
     this.#trials.open.close();
     this.#need(branch.hasWrites);
+    this.#guard.reservations.notePassed(branch.id, branch.waiter);
     if (!branch.hasWrites) {
       this.#drop(branch);
       // Keys that expired in its trials still exist, and are reported when they are deleted.
@@ -476,6 +490,8 @@ export class Participant {
       if (participants.length === 0) return;
       this.#ledger.decide({ id, anchor, participants });
     });
+    this.#guard.reservations.notePassed(id, branch.waiter);
+    this.#hideMove(branch);
     if (participants.length === 0) this.#drop(branch);
     else {
       // Until the decision is on disk, no part of it may leave with a migration (T11b).
@@ -534,6 +550,7 @@ export class Participant {
       branch.hasWarned = true;
       return false;
     }
+    this.#hideMove(branch);
     this.#drop(branch);
     this.#publish(branch);
     return true;
@@ -543,24 +560,19 @@ export class Participant {
   #publish(branch: Branch): void {
     branch.redo.deliver();
     if (branch.author) this.#trials.reportChangesAs(branch.author);
-    if (this.#guard.reservations.hasMovers) this.#followMoves(branch);
+    const { reservations, reservations: { count } } = this.#guard;
     this.#server.settleChanges(undefined);
     this.#server.tracking.broadcast();
+    if (reservations.count === count) return;
+    const served = reservations.whenServedAfter(count);
+    this.#waking.set(branch.id, served);
+    served.then(() => this.#waking.delete(branch.id));
   }
 
-  /** This node's own blocked clients may pass an element on, but only when the locks are gone. */
-  #followMoves(branch: Branch): void {
-    const { blocking, changeLog } = this.#server;
-    const { reservations, reservations: { count } } = this.#guard;
-    changeLog.drain();
-    if (!blocking.isReady) return;
-    const released = new Promise<void>((resolve) => {
-      if (branch.locks.isEmpty) resolve();
-      else branch.onReleased = resolve;
-    });
-    const moved = released.then(() => reservations.whenMovedAfter(count));
-    this.#moves.set(branch.id, moved);
-    moved.then(() => this.#moves.delete(branch.id));
+  /** A woken client has committed, and other clients of the same step may have yet to. */
+  #hideMove({ id, locks, waiter }: Branch): void {
+    if (waiter === "" || !isUrgent(id)) return;
+    this.#guard.reservations.hide(waiter, locks.exclusive.slots);
   }
 
   #drop(branch: Branch): void {
@@ -578,11 +590,10 @@ export class Participant {
     this.#release(branch);
   }
 
-  #release({ locks, onReleased }: Branch): void {
+  #release({ locks }: Branch): void {
     // Blocked clients are served before the next transaction gets the locks.
-    this.#server.blocking.endPause();
+    this.#guard.reservations.serveHeldClients();
     this.#locks.release(locks);
-    onReleased?.();
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */

@@ -4,36 +4,25 @@ import type { Client } from "../../../framework/client.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
 import type { Port } from "../channels.ts";
-import { type Reply, resultBytesOf, statusReply } from "../messages.ts";
-import type { SlotGuard } from "./slot_guard.ts";
-import type { KeyUse } from "./trials.ts";
+import { type Reply, resultBytesOf, wakeReply } from "../messages.ts";
+import type { Reservations } from "./reservations.ts";
 import type { Server } from "../../../server/server.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { optionsOf } from "../../options.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
 import { SHORT_BYTES_MAX } from "../wire.ts";
-import { RESERVATION_MS } from "../waiters.ts";
-import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
-
-/** The slots at which a woken client has its turn. */
-interface Turn {
-  readonly slots: Set<number>;
-  readonly untilMs: number;
-}
 
 /** One key of a client that is blocked on another node. */
 interface WatchedKey extends KeyWatcher {
-  readonly db: number;
   readonly key: string;
   readonly slot: number;
-  readonly use: KeyUse;
+  /** The key has woken the client, which has not found it empty since. */
+  isUnseen: boolean;
 }
 
 /** Dependencies of a {@linkcode Session} besides the server. */
 export interface SessionOwner {
-  readonly guard: SlotGuard;
-  /** A reservation has begun, which needs `sweep`. */
-  onChange(): void;
+  readonly reservations: Reservations;
   onEnd(session: Session): void;
 }
 
@@ -60,17 +49,11 @@ export class Session {
   readonly #owner: SessionOwner;
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
-  /** The reserved slots by waiter, in the order in which they were woken. */
-  readonly #reserved = new Map<string, Turn>();
 
   constructor(server: Server, owner: SessionOwner, node: string) {
     this.node = node;
     this.#server = server;
     this.#owner = owner;
-  }
-
-  get hasReservations(): boolean {
-    return this.#reserved.size > 0;
   }
 
   reply(number: number, message: Reply): void {
@@ -124,90 +107,65 @@ export class Session {
     db: number,
     key: string,
     { type, wakeOnDelete, isReady }: BlockOptions,
-    use: KeyUse,
+    consumes: boolean,
   ): void {
     const keys = this.#watched.get(waiter) ?? new Map<string, WatchedKey>();
     this.#watched.set(waiter, keys);
     const known = keys.get(`${db}:${key}`);
     if (known !== undefined) {
-      known.hasNews = false;
+      known.hasNews = known.isUnseen = false;
       return;
     }
-    const consumes = use !== "read";
-    const { reservations } = this.#owner.guard;
+    const { reservations } = this.#owner;
     const slot = this.#server.core.slotOf(key);
     const wake = (writer: Client | undefined): boolean => {
-      if (consumes) {
-        if (!this.#reserve(waiter, slot)) return false;
-        // No reservation covers the destination, where the writer may look next.
-        const moved = reservations.whenMoved(slot);
-        if (moved !== undefined) writer?.port.holdReplies(this.#bounded(moved));
+      if (!reservations.take(slot, waiter, consumes, writer, this.#onOverdue)) {
+        return false;
       }
-      this.reply(0, statusReply("wake", waiter));
+      watched.isUnseen = true;
+      this.reply(0, wakeReply(waiter, key));
       return true;
     };
-    const options = { type, wakeOnDelete, isReady };
     const watched: WatchedKey = {
-      db,
       key,
       slot,
-      use,
-      options,
+      options: { type, wakeOnDelete, isReady },
       consumes,
       hasNews: false,
+      isUnseen: false,
       wake,
     };
     keys.set(`${db}:${key}`, watched);
     this.#server.blocking.watch(watched, db, key);
-    reservations.countWaiter(slot, use, 1);
+    reservations.countWaiter(slot, 1);
   }
 
-  /** Other moves can keep feeding a reserved slot. */
-  #bounded(moved: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, TRANSACTION_MS_MAX);
-      moved.then(() => resolve(clearTimeout(timer)));
-    });
-  }
+  /** The node may have stalled, and each of its waiters would keep the slots for as long. */
+  readonly #onOverdue = (slots: ReadonlySet<number>): void =>
+    this.dismiss((slot) => !slots.has(slot));
 
-  #reserve(waiter: string, slot: number): boolean {
-    if (!this.#owner.guard.reservations.take(slot, waiter)) return false;
-    const untilMs = this.#server.clock.monotonicMs() + RESERVATION_MS;
-    const turn = this.#reserved.get(waiter) ?? { slots: new Set(), untilMs };
-    turn.slots.add(slot);
-    this.#reserved.set(waiter, turn);
-    this.#owner.onChange();
-    return true;
-  }
-
-  /** Ends a waiter's reservations. */
+  /** A waiter has tried again and still waits. Another wake-up may be on its way to it. */
   rest(waiter: string): void {
-    const slots = this.#reserved.get(waiter)?.slots ?? [];
-    this.#reserved.delete(waiter);
-    for (const slot of slots) this.#owner.guard.reservations.release(slot);
+    const unseen = [...this.#watched.get(waiter)?.values() ?? []]
+      .flatMap(({ isUnseen, slot }) => isUnseen ? slot : []);
+    this.#owner.reservations.end(waiter, unseen);
   }
 
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
       this.#server.blocking.unwatch(watched);
-      this.#owner.guard.reservations.countWaiter(watched.slot, watched.use, -1);
+      this.#owner.reservations.countWaiter(watched.slot, -1);
     }
     this.#watched.delete(waiter);
-    this.rest(waiter);
+    this.#owner.reservations.end(waiter);
   }
 
-  /** Has waiters try again elsewhere whose keys are no longer served here. */
-  dismiss(isServed: (key: string) => boolean): void {
-    for (const [waiter, keys] of [...this.#watched]) {
-      if ([...keys.values()].every(({ key }) => isServed(key))) continue;
+  /** Has the waiters register again that wait in a slot where they may not stay. */
+  dismiss(mayStay: (slot: number) => boolean): void {
+    for (const [waiter, keys] of this.#watched) {
+      if (keys.values().every(({ slot }) => mayStay(slot))) continue;
       this.unwait(waiter);
-      this.reply(0, statusReply("wake", waiter));
-    }
-  }
-
-  sweep(nowMs: number): void {
-    for (const [waiter, { untilMs }] of this.#reserved) {
-      if (nowMs > untilMs) this.rest(waiter);
+      this.reply(0, wakeReply(waiter));
     }
   }
 }

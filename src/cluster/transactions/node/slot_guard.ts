@@ -39,19 +39,30 @@ export class SlotGuard implements Hold {
   #wanted: LockSet | undefined = undefined;
   #overdue: Client | undefined = undefined;
 
-  /** @param isInDoubt whether a prepared transaction has lost its coordinator */
+  /**
+   * @param isInDoubt whether a prepared transaction has lost its coordinator
+   * @param onChange is called when locks have been released, or a slot reserved
+   */
   constructor(
     server: Server,
     routing: GuardedRouting,
     isInDoubt: () => boolean,
-    onReleased: () => void,
+    onChange: () => void,
   ) {
     this.#server = server;
     this.#routing = routing;
     this.#isInDoubt = isInDoubt;
-    this.reservations = new Reservations(server, (slot) => {
-      this.#updateAdmission(slot);
-      if (!this.reservations.has(slot)) this.#behindReservations.resumeAll();
+    this.reservations = server.blocking.reservations = new Reservations({
+      clock: server.clock,
+      blocking: server.blocking,
+      slotOf: (key) => server.core.slotOf(key),
+      whenSettled: server.whenSettled,
+      hasLocks: () => this.locks.isAny,
+      onChange: (slot) => {
+        this.#updateAdmission(slot);
+        if (this.reservations.has(slot)) onChange();
+        else this.#behindReservations.resumeAll();
+      },
     });
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
@@ -65,7 +76,7 @@ export class SlotGuard implements Hold {
         slots.pinAll((slot) => locks.isPinned(slot));
         routing.closeLanes((slot) => this.#isClosed(slot));
       },
-      onReleased,
+      onReleased: onChange,
     });
   }
 
@@ -93,11 +104,21 @@ export class SlotGuard implements Hold {
     flags: number,
     slots: readonly number[],
   ): boolean {
-    if (client.origin?.locks !== undefined) return false;
-    if (this.isLocked(client, entry, flags, slots)) return true;
+    return client.origin?.locks === undefined &&
+      (this.isLocked(client, entry, flags, slots) ||
+        this.isReserved(client, entry, slots));
+  }
+
+  /** `holdsUp` without locks. Woken clients belong to the step for which slots are reserved. */
+  isReserved(
+    client: Client,
+    entry: CommandEntry,
+    slots: readonly number[],
+  ): boolean {
     this.#wanted = undefined;
-    return this.reservations.isAny && usesData(entry) &&
-      slots.some((slot) => this.reservations.isTaken(slot));
+    return this.reservations.isAny && usesData(entry) && !client.isBlocked &&
+      client.origin?.locks === undefined &&
+      slots.some((slot) => this.reservations.has(slot));
   }
 
   /** `holdsUp` without reservations. */

@@ -90,7 +90,7 @@ export class Transactions {
       connectLocally: (events) => this.#connectLocally(events),
       newMark: () => server.core.x.slotVersionsTick(),
       hasRoom: (bytes) => server.heapRoom.take(bytes),
-      onWake: (waiter) => waiters.wake(waiter),
+      onWake: (waiter, channel, key) => waiters.wake(waiter, channel, key),
       onLost: (channel) => waiters.noteLost(channel),
     });
     const idPrefix = randomId(server.random).slice(0, 16);
@@ -165,8 +165,7 @@ export class Transactions {
 
   #newSession(node: string): Session {
     const session = new Session(this.#server, {
-      guard: this.guard,
-      onChange: this.#onChange,
+      reservations: this.guard.reservations,
       onEnd: () => {
         this.#sessions.delete(session);
         this.#participant.abandon(session);
@@ -223,11 +222,10 @@ export class Transactions {
     const { view } = this.#routing;
     const { isLeading } = this.#participant;
     for (const session of this.#sessions) {
-      session.dismiss((key) => {
-        const slot = this.#server.core.slotOf(key);
-        return isLeading && view.ownerOf(slot) === view.myShard &&
-          !view.myShard.migrating.has(slot);
-      });
+      session.dismiss((slot) =>
+        isLeading && view.ownerOf(slot) === view.myShard &&
+        !view.myShard.migrating.has(slot)
+      );
     }
   }
 
@@ -276,12 +274,10 @@ export class Transactions {
     this.#timer = undefined;
     participant.sweep(nowMs);
     this.#resolver.sweep(nowMs);
-    let isBusy = participant.branches.size > 0 ||
+    const { reservations } = this.guard;
+    reservations.sweep(nowMs);
+    const isBusy = participant.branches.size > 0 || reservations.isAny ||
       (participant.isLeading && ledger.decided.size > 0);
-    for (const session of this.#sessions) {
-      session.sweep(nowMs);
-      isBusy ||= session.hasReservations;
-    }
     if (isBusy) this.#onChange();
   };
 

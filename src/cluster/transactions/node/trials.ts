@@ -9,14 +9,16 @@ import type { Call } from "../../../framework/call.ts";
 import { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import { FrameArguments } from "../../../framework/frame_arguments.ts";
+import { getKeys } from "../../../framework/key_positions.ts";
 import type { Handler } from "../../../framework/spec.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
-import { FOR_REPLICAS } from "../../../core/mod.ts";
+import { FOR_REPLICAS, TYPE_STREAM } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { almighty } from "../../../persistence/node/apply.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
-import { Refusal, Retry, TOO_LARGE } from "../errors.ts";
+import { HAS_WAITER, Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import type { Author, Command, Result, Wait } from "../messages.ts";
 import {
   ALLOWS_OOM,
@@ -54,6 +56,8 @@ export interface Workspace {
   readonly redo: RedoLog;
   /** The Unix time in milliseconds that all its commands see. */
   readonly nowMs: number;
+  /** Blocked clients would be served between its commands, if it were not for the batch. */
+  readonly isBatched: boolean;
   /** It has run a command that may write. Otherwise its effects are only expiry. */
   mayHaveWritten: boolean;
   /** The effects that its trials have replayed since one last stayed open. */
@@ -66,15 +70,12 @@ const OPEN_BYTES_MIN = 256;
 /** The heap of a server that is not near its limit has room for many writes of this size. */
 const UNTRIED_BYTES_MAX = 256 * 1024;
 
-/** A blocking command reads an element, pops it, or moves it to another key. */
-export type KeyUse = "read" | "pop" | "move";
-
 /** Registers a transaction's waiter for a key. */
 export type KeyRegistrar = (
   db: number,
   key: string,
   options: BlockOptions,
-  use: KeyUse,
+  consumes: boolean,
 ) => void;
 
 /** Tries the commands of transactions on this shard, and commits their effects. */
@@ -200,6 +201,9 @@ export class Trials {
     return commands.map((command, at) => {
       const { statement } = command;
       const entry = this.#admit(statement);
+      if (workspace.isBatched && workspace.mayHaveWritten) {
+        this.#checkWaiters(entry, statement.db);
+      }
       const first = x.effectsCount();
       const isUnseen = !staysOpen && at === commands.length - 1;
       const handler = isUnseen && this.#needsNoTrial(entry, statement)
@@ -297,6 +301,26 @@ export class Trials {
     return entry;
   }
 
+  /** Throws `Refusal` if the command in the frame would meet what its batch has added for a blocked client. */
+  #checkWaiters({ flagBits, spec }: CommandEntry, db: number): void {
+    const { blocking, core } = this.#server;
+    if (!blocking.isAny) return;
+    const args = new FrameArguments(core, 0);
+    for (const { index, flags } of getKeys(spec, args)) {
+      const key = args.text(index);
+      const entry = blocking.isWaitedFor(db, key) && core.tryFind(db, key);
+      if (!entry) continue;
+      const reads = flags.includes("access") || flags.includes("RO");
+      // Woken clients leave a stream's entries where they are.
+      const meets = core.x.entryType(entry) === TYPE_STREAM
+        ? reads && (flagBits & FLAG_BITS.write) !== 0
+        : reads || flags.includes("delete");
+      if (meets || flags.includes("RM") || flags.includes("OW")) {
+        throw new Refusal(HAS_WAITER);
+      }
+    }
+  }
+
   /** Whether the command in the frame cannot fail, and has no outcome but itself as its effect. */
   #needsNoTrial({ traits }: CommandEntry, statement: Statement): boolean {
     const { core: { x }, engine, keyspace, memoryCheck } = this.#server;
@@ -334,9 +358,7 @@ export class Trials {
   #block(options: BlockOptions): void {
     const { call } = this.#server.executor;
     const { timeoutMs, againMs } = options;
-    const { flagBits } = call.entry;
-    const removal = options.isMove ? "move" : "pop";
-    const use = (flagBits & FLAG_BITS.write) === 0 ? "read" : removal;
+    const consumes = (call.entry.flagBits & FLAG_BITS.write) !== 0;
     this.#wait = {
       timeoutMs: Math.min(timeoutMs, Number.MAX_SAFE_INTEGER),
       againMs: againMs === undefined
@@ -345,7 +367,7 @@ export class Trials {
       lastArgument: call.argText(call.argc - 1),
     };
     for (const index of options.keys) {
-      this.#register(call.db, call.argText(index), options, use);
+      this.#register(call.db, call.argText(index), options, consumes);
     }
     options.onTimeout(call.reply);
   }

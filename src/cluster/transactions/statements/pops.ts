@@ -6,6 +6,37 @@ import { bodyOf, isError, isNull } from "./resp.ts";
 import { piecesOf } from "./split.ts";
 import { entriesWithinBudget } from "./stream_budget.ts";
 
+/**
+ * A woken client's statement with only the keys at which it has its turn. Its other keys were
+ * empty when it was woken, or are reserved for others.
+ */
+export async function narrowed(
+  context: Context,
+  statement: Statement,
+  keysOfTurn: () => readonly string[],
+): Promise<Statement> {
+  const { facts, transaction } = context;
+  const { spanning } = facts.traitsOf(statement);
+  const isStream = spanning === "stream read" && facts.mayWrite(statement.name);
+  const keys = context.lockKeys(statement);
+  const hasChoice = keys.length > 1 && (isStream || spanning === "first pop");
+  // A transaction that has filled several keys has woken it for all once it has the locks.
+  if (hasChoice) await transaction.run([]);
+  const names = keysOfTurn();
+  const others = keys.filter(({ name }) => !names.includes(name));
+  if (!hasChoice || others.length % keys.length === 0) return statement;
+  const dropped = new Set(
+    others.flatMap(({ index }) =>
+      isStream ? [index, index + keys.length] : index
+    ),
+  );
+  const args = statement.args.filter((_, at) => !dropped.has(at));
+  if (facts.countsKeys(statement)) {
+    args[keys[0].index - 1] = String(keys.length - others.length);
+  }
+  return { ...statement, args };
+}
+
 /** BLPOP, LMPOP, BZPOPMIN and related commands. An existing key has an element, or the wrong type. */
 export async function popFirst(
   context: Context,
