@@ -42,8 +42,8 @@ export type Policy =
   }
   /** Its first argument belongs to a slot as a key does, such as a shard channel. */
   | { readonly kind: "channel" }
-  /** Goes through the shards one after another. */
-  | { readonly kind: "scan" }
+  /** Goes through the slots in order: for all keys, or for those that BLESS protects. */
+  | { readonly kind: "scan"; readonly isBlessed?: true }
   /** Runs in one shard, chosen by lot. */
   | { readonly kind: "random" };
 

@@ -30,8 +30,6 @@ export const DIFFERENCES: Readonly<Record<string, (use: Use) => boolean>> = {
     ) =>
       engine === "lsm" && memory !== "ample" &&
       /^XREADGROUP .* CLAIM /.test(text),
-  "BLESS SCAN covers one node": ({ text, shards }) =>
-    shards > 0 && /^BLESS SCAN/.test(text),
   "a merge with a wrong number of keys fails on the client's node": (
     { text, shards, keys },
   ) => shards > 0 && keys.length === 0 && /^(CMS|TDIGEST)\.MERGE/.test(text),

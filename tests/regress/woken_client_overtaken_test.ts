@@ -243,7 +243,11 @@ spanning("pushes, pops and moves end as on one server", async (test) => {
     for (const [at, server] of [single, random.pick(servers)].entries()) {
       const client = await server.connect();
       client.post(...command);
-      const reply = client.reply().then((got) => replies[at][step] = got);
+      // Some wait until their server ends.
+      const reply = client.reply().then(
+        (got) => replies[at][step] = got,
+        () => {},
+      );
       if (command[0].startsWith("B")) await world.run(100);
       else await reply;
     }

@@ -1,11 +1,16 @@
-/** One shard's step of a SCAN through a forwarding port (../forwarding/slot_cursor.ts). */
+/** One shard's step of a SCAN or BLESS SCAN through a forwarding port (../forwarding/slot_cursor.ts). */
 
+import {
+  blessScanCountOrReply,
+  emitBlessed,
+} from "../../commands/generic/bless.ts";
 import { filterOf, spareSteps } from "../../commands/generic/scan.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import { readScanOptions, SCAN_TYPE } from "../../framework/scan_options.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import {
+  BLESSED,
   isAtTarget,
   MARK_COUNT,
   readSlotCursor,
@@ -35,27 +40,72 @@ export const clusterScanstep: CommandSpec = {
     string("option", { optional: true, multiple: true }),
   ],
   traits: { scope: "node" },
-  partOf: () => ["scan", "keys"],
+  partOf: (args) =>
+    args.length > 2 && args.text(2) === BLESSED
+      ? ["bless|scan"]
+      : ["scan", "keys"],
   handler: inCluster(scanstepHandler),
 };
 
 /** With the beginning of a slot as its place, any even mark begins that slot. */
 const RESTART = 2;
+/** BLESS SCAN takes about so many steps in a shard at most, whatever its COUNT. */
+const BLESSED_STEPS_MAX = 16;
+
+/** Collects the names of a step, whose slots are consecutive. */
+interface SlotScanner {
+  /** The one slot that can have a match; negative if any can. */
+  readonly onlySlot: number;
+  /** Whether the step looks at as many keys again. */
+  goesOn(): boolean;
+  scan(slot: number, place: number, count: number): ReturnType<typeof scanSlot>;
+}
 
 function scanstepHandler(call: Call, node: ClusterNode): void {
   const { reply } = call;
   if (call.argc === 2) return reply.text(stampOf(node));
-  const cursor = readSlotCursor(call.argText(2));
+  const isBlessed = call.argc > 3 && call.argText(2) === BLESSED;
+  const cursor = readSlotCursor(call.argText(isBlessed ? 3 : 2));
   if (cursor === undefined) return reply.error("ERR invalid cursor");
+  if (isBlessed) return replyBlessed(call, node, cursor);
   const options = readScanOptions(call, 3, SCAN_TYPE);
   if (options === undefined) return;
   const names: Uint8Array[] = [];
   const filter = filterOf(call, options);
-  const next = step(call, node, cursor, options.count, filter, names);
+  let stepsLeft = spareSteps(options.count, filter);
+  const next = step(node, cursor, options.count, {
+    onlySlot: filter.slot,
+    goesOn: () => names.length === 0 && stepsLeft-- > 0,
+    scan: (slot, place, count) =>
+      scanSlot(call, node, slot, place, count, filter, names),
+  });
   reply.array(2);
   reply.text(slotCursorText(next));
   reply.array(names.length);
   for (const name of names) reply.bytes(name);
+}
+
+/** The names of protected keys are not kept by slot, so each step goes through all of them. */
+function replyBlessed(call: Call, node: ClusterNode, cursor: SlotCursor): void {
+  const { reply, x } = call;
+  const count = blessScanCountOrReply(call, 4);
+  if (count === undefined) return;
+  emitBlessed(call, 0, Infinity);
+  const total = x.emittedTotal() >>> 0;
+  const looked = total / Math.max(1, node.view.myShard.slotCount);
+  let [first, last] = [SLOT_COUNT, 0];
+  const next = step(node, cursor, Math.max(count, total / BLESSED_STEPS_MAX), {
+    onlySlot: -1,
+    goesOn: () => false,
+    scan: (slot) => {
+      [first, last] = [Math.min(first, slot), slot];
+      return { looked, next: 0 };
+    },
+  });
+  reply.array(2);
+  reply.text(slotCursorText(next));
+  const mark = reply.deferred();
+  reply.deferredArray(mark, x.blessedReply(first, last));
 }
 
 /** The number of this shard's slots, and a number that grows whenever any slot moves. */
@@ -72,14 +122,12 @@ function markOf(node: ClusterNode, slot: number, isTarget: boolean): number {
   return 2 * (half + 1) + Number(isTarget);
 }
 
-/** Adds keys to `names`, and returns the next cursor. It may be the same, if another node is to go on. */
+/** Returns the next cursor. It may be the same, if another node is to go on. */
 function step(
-  call: Call,
   node: ClusterNode,
   given: SlotCursor,
   count: number,
-  filter: ReturnType<typeof filterOf>,
-  names: Uint8Array[],
+  { onlySlot, goesOn, scan }: SlotScanner,
 ): SlotCursor {
   const { view, view: { myShard } } = node;
   if (!view.isMaster) return unended(given);
@@ -92,15 +140,14 @@ function step(
     if (!isOwn && !isAtTarget(cursor)) return cursor;
     cursor = startOf(cursor.slot);
   }
-  let stepsLeft = spareSteps(count, filter);
   for (let left = count; cursor.slot < SLOT_COUNT;) {
     if (left <= 0) {
-      if (names.length > 0 || stepsLeft-- === 0) break;
+      if (!goesOn()) break;
       left = count;
     }
     const { slot, place } = cursor;
-    if (filter.slot >= 0 && slot !== filter.slot) {
-      cursor = startOf(slot < filter.slot ? filter.slot : SLOT_COUNT);
+    if (onlySlot >= 0 && slot !== onlySlot) {
+      cursor = startOf(slot < onlySlot ? onlySlot : SLOT_COUNT);
       continue;
     }
     const owner = view.ownerOf(slot);
@@ -111,7 +158,7 @@ function step(
       continue;
     }
     if (!isTarget && owner !== myShard) break;
-    const found = scanSlot(call, node, slot, place, left, filter, names);
+    const found = scan(slot, place, left);
     left -= found.looked;
     if (found.next !== 0) {
       cursor = { slot, place: found.next, mark: markOf(node, slot, isTarget) };

@@ -31,7 +31,15 @@ export async function fanOut(
 ): Promise<Uint8Array> {
   if (map.shardCount === 0) return errorReply(UNSERVED);
   try {
-    if (plan.kind === "scan") return await scanSlots(command, map, errands);
+    if (plan.kind === "scan") {
+      const { isBlessed } = plan;
+      return await scanSlots(
+        command.slice(isBlessed ? 2 : 1),
+        map,
+        errands,
+        isBlessed,
+      );
+    }
     if (plan.kind === "random") {
       return await randomKey(command, map, errands, random);
     }

@@ -12,6 +12,8 @@
 
 import { SLOT_COUNT } from "../../core/mod.ts";
 
+/** Stands before the cursor in the `CLUSTER SCANSTEP` of a BLESS SCAN. */
+export const BLESSED = "blessed";
 /** How many marks there are. */
 export const MARK_COUNT: number = 2 ** 16;
 /** The mark at the beginning of the target's pass. */

@@ -1,4 +1,4 @@
-/** SCAN and KEYS over all shards, which miss no key whichever slots move meanwhile. */
+/** SCAN, BLESS SCAN and KEYS over all shards, which miss no key whichever slots move meanwhile. */
 
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { bulkOf, isError } from "../../base/resp/replies.ts";
@@ -8,6 +8,7 @@ import type { ClusterMap } from "./cluster_map.ts";
 import type { Errands } from "./errands.ts";
 import { arrayOf, elements, errorReply, join } from "./joined_replies.ts";
 import {
+  BLESSED,
   isAtTarget,
   readSlotCursor,
   slotCursorText,
@@ -31,12 +32,14 @@ export function runInAll(
   );
 }
 
-/** One step of a scan, at the node that has the cursor's slot. */
+/** One step of a scan, at the node that has the cursor's slot. The arguments begin with the cursor. */
 export function scanSlots(
-  [, text, ...options]: readonly Uint8Array[],
+  [text, ...options]: readonly Uint8Array[],
   map: ClusterMap,
   errands: Pick<Errands, "run">,
+  isBlessed: boolean = false,
 ): Promise<Uint8Array> {
+  const step = isBlessed ? [...STEP, toBytes(BLESSED)] : STEP;
   let cursor = readSlotCursor(fromBytes(text));
   if (cursor === undefined) {
     return Promise.resolve(errorReply("ERR invalid cursor"));
@@ -44,7 +47,7 @@ export function scanSlots(
   for (; cursor.slot < SLOT_COUNT; cursor = startOf(cursor.slot + 1)) {
     const target = map.scannerOf(cursor.slot, isAtTarget(cursor));
     if (target === undefined) continue;
-    const words = [...STEP, toBytes(slotCursorText(cursor)), ...options];
+    const words = [...step, toBytes(slotCursorText(cursor)), ...options];
     return errands.run(target, words);
   }
   return Promise.resolve(END);
@@ -85,7 +88,7 @@ async function scanKeys(
   let cursor = "0";
   let stalledMs = 0;
   do {
-    const words = [STEP[1], toBytes(cursor), ...options];
+    const words = [toBytes(cursor), ...options];
     const reply = await scanSlots(words, map, errands);
     if (isError(reply)) return reply;
     const [next, found] = elements(reply);

@@ -1,5 +1,6 @@
 /** Keys that eviction passes over. */
 
+import { SLOT_COUNT } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { readScanCursor } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
@@ -69,6 +70,11 @@ const blessScan: CommandSpec = {
     token("no-evict", "NO-EVICT"),
     integer("count", { token: "COUNT", optional: true }),
   ],
+  traits: {
+    scope: "cluster",
+    forwarding: { kind: "scan", isBlessed: true },
+    usesAllKeys: true,
+  },
   handler: blessScanHandler,
 };
 
@@ -147,36 +153,40 @@ function blessGetHandler(call: Call): void {
   if (isBlessed) reply.text(FLAG);
 }
 
-/** The number behind COUNT; undefined after an error. */
-function countOrReply(call: Call): number | undefined {
-  if (call.argc === 4) return SCAN_COUNT;
-  if (call.argc === 6 && call.argIs(4, "count")) {
-    const count = call.needInteger(5);
-    if (count === undefined) return undefined;
-    if (count > 0n) return Number(count);
-  }
-  call.reply.error(errors.SYNTAX);
+/** The count that a BLESS SCAN asks for, whose flag is at `index`; undefined after an error. */
+export function blessScanCountOrReply(
+  call: Call,
+  index: number,
+): number | undefined {
+  const hasCount = call.argc === index + 3 && call.argIs(index + 1, "count");
+  const isValid = (hasCount || call.argc === index + 1) &&
+    call.argIs(index, "no-evict");
+  const count = isValid && hasCount ? call.needInteger(index + 2) : SCAN_COUNT;
+  if (count === undefined) return undefined;
+  if (!isValid || count <= 0) call.reply.error(errors.SYNTAX);
+  else if (call.client.user.visibleKeys(call.db) !== undefined) {
+    call.reply.error(FORBIDDEN_KEY);
+  } else return Number(count);
   return undefined;
 }
 
+/** Has the core emit names for `blessedReply`, and returns the next cursor. */
+export function emitBlessed(call: Call, cursor: number, count: number): number {
+  const next = call.x.blessedScan(call.db, cursor, count) >>> 0;
+  // A name left out would break the promise of a complete scan.
+  if (call.x.emittedWasLost() !== 0) throw new OutOfMemory();
+  return next;
+}
+
 function blessScanHandler(call: Call): void {
-  const { db, reply, x } = call;
+  const { reply, x } = call;
   const cursor = readScanCursor(call, 2);
   if (cursor === undefined) return;
-  if (!call.argIs(3, "no-evict")) {
-    reply.error(errors.SYNTAX);
-    return;
-  }
-  const count = countOrReply(call);
+  const count = blessScanCountOrReply(call, 3);
   if (count === undefined) return;
-  if (call.client.user.visibleKeys(db) !== undefined) {
-    return reply.error(FORBIDDEN_KEY);
-  }
-  const next = x.blessedScan(db, cursor, count) >>> 0;
-  // A name left out would break the promise of a complete scan.
-  if (x.emittedWasLost() !== 0) throw new OutOfMemory();
+  const next = emitBlessed(call, cursor, count);
   reply.array(2);
   reply.text(String(next));
   const mark = reply.deferred();
-  reply.deferredArray(mark, x.blessedReply());
+  reply.deferredArray(mark, x.blessedReply(0, SLOT_COUNT - 1));
 }

@@ -331,3 +331,22 @@ Deno.test("every command without keys says whether it concerns the node or the c
   );
   assert.deepEqual(silent.map((entry) => entry.fullName), []);
 });
+
+Deno.test("commands that read or remove keys without naming them cover all shards", () => {
+  const local = COMMAND_TABLE.entries.filter(({ fullName, spec, traits }) =>
+    traits.scope === "node" && !hasKeys(spec) && !fullName.endsWith("|help") &&
+    (spec.acl?.includes("keyspace") || spec.flags.includes("readonly") ||
+      spec.flags.includes("write"))
+  );
+  assert.deepEqual(local.map(({ fullName }) => fullName).sort(), [
+    // These are about slots of the node that is asked.
+    "cluster|flushslot",
+    "cluster|scanstep",
+    // A cursor has the results of all shards.
+    "ft.cursor|del",
+    "ft.cursor|gc",
+    "ft.cursor|read",
+    "lolwut",
+    "trimslots",
+  ]);
+});

@@ -11,7 +11,7 @@ import {
   isError,
 } from "../statements/resp.ts";
 
-const LISTING = ["keys", "scan", "randomkey"];
+const LISTING = ["keys", "scan", "randomkey", "bless|scan"];
 
 /** A statement's reply without the keys that a user may not see. */
 export function visibleReply(
@@ -21,6 +21,7 @@ export function visibleReply(
 ): string {
   const isVisible = LISTING.includes(name) ? user.visibleKeys(db) : undefined;
   if (isVisible === undefined || isError(reply)) return reply;
+  if (name === "bless|scan") return errorReply(FORBIDDEN_KEY);
   if (name === "randomkey") {
     const key = bulkOf(reply);
     return key === undefined || isVisible(key)
