@@ -89,11 +89,6 @@ export interface TypeTraits {
   readonly module: RedisModule | undefined;
   /** Undefined if every server can be sent the values, if only as strings. */
   readonly oldestServer: OldestServer | undefined;
-  /**
-   * False for every type added after release 0.2.0, the first with replication.
-   * Replicas announce such a type, which must have an `oldestServer` for its count.
-   */
-  readonly isInEveryAikv: boolean;
   /** Undefined if only whole keys expire. */
   readonly expiringElements: ExpiringElements | undefined;
   /** Writes may change parts of a value, such as consumer groups, that count as no change of the key. */
@@ -112,7 +107,6 @@ export class TypeTable<Type extends TypeTraits = TypeTraits> {
     this.all = types;
     for (const type of types) {
       assert(this.#byTag[type.tag] === undefined, "two types have one tag");
-      assert(type.isInEveryAikv || type.oldestServer !== undefined);
       this.#byTag[type.tag] = type;
     }
   }

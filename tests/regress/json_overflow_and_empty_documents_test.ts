@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import {
+  AS_AIKV,
   attach,
   commands,
   startMaster,
@@ -68,7 +69,7 @@ Deno.test("the deletion is propagated in words that every release takes alike", 
   const server = await startMaster();
   const client = server.connect();
   await client.send("JSON.SET k $ [1]");
-  const { replica } = await attach(server, "capa aikv");
+  const { replica } = await attach(server, AS_AIKV);
   await client.send("JSON.DEL k $[0]");
   assert.equal(commands(await replica.receive()).at(-1), "JSON.DEL k");
 });

@@ -3,6 +3,7 @@
 import type { Call } from "../../framework/call.ts";
 import { type CommandSpec, integer, string } from "../../framework/spec.ts";
 import { Replication, type SyncRequest } from "../node/replication.ts";
+import { isOutdatedAikv } from "../protocol/mod.ts";
 import { replconfHandler } from "./_traits.ts";
 
 /** `PSYNC` */
@@ -92,8 +93,11 @@ function synchronize(
   const replication = call.services.get(Replication);
   if (client.isReplica || client.isMonitor) return;
   const { master, failover } = replication;
-  const { content, capabilities } = replication.traitsOf(client);
-  const problem = failover !== "no-failover"
+  const traits = replication.traitsOf(client);
+  const { content, capabilities } = traits;
+  const problem = isOutdatedAikv(traits)
+    ? "ERR this replica's release of AiKv lacks data types that its master has. Upgrade it"
+    : failover !== "no-failover"
     ? "NOMASTERLINK Can't SYNC while failing over"
     : master !== undefined && master.state !== "connected"
     ? "NOMASTERLINK Can't SYNC while not connected with my master"

@@ -49,7 +49,7 @@ export class DirectedReplication {
 
   /** The stream is there from this offset on. */
   get startOffset(): number {
-    return this.#stream.resumableOffset;
+    return this.#stream.backlog?.start ?? this.offset;
   }
 
   /** Whether the data are exactly what the stream says up to its offset. */

@@ -32,7 +32,6 @@ import {
   type ReplicationStream,
   type Takeover,
   type Transfer,
-  typeCapabilities,
 } from "../protocol/mod.ts";
 import type { MasterFigures } from "./figures.ts";
 import { MasterStream } from "./master_stream.ts";
@@ -269,7 +268,6 @@ export class Follower implements Copy {
       version: VALKEY_VERSION,
       hasChannel: values.dualChannelReplicationEnabled,
       hasRedis: this.#hasToldOfRedis,
-      types: typeCapabilities(this.#server.keyspace.types.all),
     };
   }
 

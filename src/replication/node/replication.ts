@@ -9,7 +9,7 @@ import { FEATURE_STREAM_8_8 } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
 import type { Replicator } from "../../framework/services.ts";
-import { serverFor, valueCount } from "../../keyspace/mod.ts";
+import { serverFor } from "../../keyspace/mod.ts";
 import {
   findUnfitKey,
   FORMS,
@@ -31,7 +31,6 @@ import {
   ReplicationStream,
   ReplicaTraits,
   requestedForm,
-  SEARCH_DEFINITIONS,
   type SnapshotRequest,
 } from "../protocol/mod.ts";
 import { AcknowledgedReplies } from "./acknowledged_replies.ts";
@@ -171,12 +170,7 @@ export class Replication implements Replicator {
           : undefined,
       isSnapshotBusy: () => snapshots.isSnapshotBusy,
       problemOf: (request) => this.#problemOf(request),
-      newerTypesInUse: () => [
-        ...server.keyspace.types.all.filter((type) =>
-          !type.isInEveryAikv && valueCount(server.core.x, type) > 0
-        ),
-        ...this.needsSearch() ? [SEARCH_DEFINITIONS] : [],
-      ],
+      hasSearch: () => this.needsSearch(),
       neededForm: () => this.#neededForm(),
       hasNewStreams: () => this.#hasNewStreams(),
       selectedDb: () => this.follower.db,

@@ -1,38 +1,27 @@
 /**
- * Data types that some releases of AiKv lack. A replica announces those that it has with
- * `REPLCONF capa type:NAME`. One that does not would skip the commands of such a type and
- * still acknowledge them, so it is refused while there are values of it.
+ * An AiKv replica announces the data that it can hold beyond Redis's own types. One that
+ * lacked a type would skip its commands and still acknowledge them, so it is refused.
  */
 
-import { lowerCase } from "../../base/byte_string.ts";
-import type { TypeTraits } from "../../keyspace/mod.ts";
+import type { ReplicaTraits } from "./replica.ts";
 
-export type TypeCapability = `type:${string}`;
-
-/** A data type, or the definitions of search, which are announced like one. */
-export type Announced = Pick<TypeTraits, "name" | "nouns">;
-
-export const SEARCH_DEFINITIONS: Announced = {
-  name: "search",
-  nouns: ["search index", "search indexes"],
-};
+/** The capabilities of an AiKv replica. A new type adds `type:` and its name in lower case. */
+export const AIKV_CAPABILITIES: readonly string[] = [
+  "aikv",
+  "type:mbbloom--",
+  "type:trietype0",
+  "type:mbbloomcf",
+  "type:cmsk-type",
+  "type:topk-type",
+  "type:tdis-type",
+  "type:tsdb-type",
+  "type:search",
+];
 
 export const REDIS_REPLICA_WARNING =
   "A Redis or Valkey replica receives the keys, but no search indexes, synonyms or dictionaries. FT._DUMP lists the commands that create them";
 
-/** The capability of a replica that has a type. */
-export function typeCapability({ name }: Announced): TypeCapability {
-  return `type:${lowerCase(name)}`;
-}
-
-/** The capabilities of a server with these types. */
-export function typeCapabilities(
-  types: readonly TypeTraits[],
-): TypeCapability[] {
-  const newer = types.filter(({ isInEveryAikv }) => !isInEveryAikv);
-  return [...newer, SEARCH_DEFINITIONS].map(typeCapability);
-}
-
-export function isTypeCapability(name: string): name is TypeCapability {
-  return name.startsWith("type:");
+export function isOutdatedAikv({ capabilities }: ReplicaTraits): boolean {
+  return capabilities.has("aikv") &&
+    !AIKV_CAPABILITIES.every((name) => capabilities.has(name));
 }

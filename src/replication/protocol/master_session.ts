@@ -7,6 +7,7 @@ import { concatenated } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { frameOf, LF } from "../../base/resp/encoder.ts";
 import { writeAll } from "../../base/write_all.ts";
+import { AIKV_CAPABILITIES } from "./announced_types.ts";
 import { type LinkEvents, LinkInput } from "./link_input.ts";
 import { LinkLost } from "./link_lost.ts";
 import type { Log } from "./parts.ts";
@@ -22,17 +23,13 @@ export interface Introduction {
   readonly version: string;
   /** It can take a snapshot by a second connection. */
   readonly hasChannel: boolean;
-  /** The capabilities for its data types (announced_types.ts). */
-  readonly types?: readonly string[];
   /** It knows only what Redis does, whoever the master is. */
   readonly isRedis?: boolean;
   /** It passes the stream on to a Redis, which has to know all words. */
   readonly hasRedis?: boolean;
 }
 
-function aikvCapabilities({ types = [] }: Introduction): string[] {
-  return ["aikv", ...types].flatMap((name) => ["capa", name]);
-}
+const AIKV_WORDS = AIKV_CAPABILITIES.flatMap((name) => ["capa", name]);
 
 /** Where data stand: a history, and how many bytes of it they contain. */
 export interface Position {
@@ -135,7 +132,7 @@ export class MasterSession {
     this.command(
       "REPLCONF",
       ...CAPABILITIES.flatMap((name) => ["capa", name]),
-      ...self.isRedis ? [] : aikvCapabilities(self),
+      ...self.isRedis ? [] : AIKV_WORDS,
       ...self.hasRedis ? ["capa", "for-redis"] : [],
       ...hasChannel ? ["capa", "dual-channel"] : [],
     );
@@ -152,7 +149,7 @@ export class MasterSession {
     this.#logIn(self);
     this.command(
       "REPLCONF",
-      ...["capa", "eof", ...aikvCapabilities(self)],
+      ...["capa", "eof", ...AIKV_WORDS],
       ...["rdb-only", "1", "rdb-channel", "1"],
       ...["listening-port", String(self.port)],
     );

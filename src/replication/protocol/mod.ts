@@ -5,7 +5,7 @@ export type { RdbForm } from "../../persistence/mod.ts";
 export type { DirectedCopy, Direction } from "./direction.ts";
 export { Failover } from "./failover_command.ts";
 export type { FailoverRequest, FailoverState } from "./failover_command.ts";
-export type { SnapshotRequest, SnapshotTask } from "./full_sync.ts";
+export type { SnapshotRequest } from "./full_sync.ts";
 export {
   emptyStartId,
   emptyStartOf,
@@ -27,7 +27,6 @@ export type {
 } from "./master_link.ts";
 export { MasterSession } from "./master_session.ts";
 export type { Introduction, Position } from "./master_session.ts";
-export { type KeyCounts, keyCountsIn } from "./snapshot_header.ts";
 export type { Log } from "./parts.ts";
 export {
   ARCHIVE_CAPABILITY,
@@ -35,18 +34,16 @@ export {
   RELAY_CAPABILITY,
   ReplicaTraits,
 } from "./replica.ts";
-export type { ReplicaFigures, ReplicaState } from "./replica.ts";
+export type { ReplicaFigures } from "./replica.ts";
 export type { ReplicaLink, ReplicaPort } from "./replica_link.ts";
 export { Replicas } from "./replicas.ts";
-export type { MasterSettings } from "./replicas.ts";
 export { ReplicationStream } from "./stream.ts";
-export type { StreamParts } from "./stream.ts";
 export { ReconnectBackoff } from "./reconnect_backoff.ts";
 export { Transfer } from "./transfer.ts";
 export {
+  AIKV_CAPABILITIES,
+  isOutdatedAikv,
   REDIS_REPLICA_WARNING,
-  SEARCH_DEFINITIONS,
-  typeCapabilities,
 } from "./announced_types.ts";
 export { SETBACK_MS_MAX } from "./stream_times.ts";
 export { isWholeEffects } from "./whole_effects.ts";

@@ -7,12 +7,6 @@
  */
 
 import type { RdbForm } from "../../persistence/mod.ts";
-import {
-  type Announced,
-  isTypeCapability,
-  type TypeCapability,
-  typeCapability,
-} from "./announced_types.ts";
 import { declaredForm, knowsCommandsOf } from "./declared_form.ts";
 import type { ReplicaLink } from "./replica_link.ts";
 
@@ -133,20 +127,8 @@ export class ReplicaForms {
     this.#trials.delete(link.name);
   }
 
-  /** The first of some types that a replica, if it is an AiKv, has not announced. */
-  missingType(
-    link: ReplicaLink,
-    types: readonly Announced[],
-  ): Announced | undefined {
-    return types.find((type) => !this.knows(link, typeCapability(type)));
-  }
-
-  /** Whether it reads what has been added in a version of Redis, or a type that was added to AiKv. */
-  knows(link: ReplicaLink, form: RdbForm | TypeCapability): boolean {
-    if (isTypeCapability(form)) {
-      const { capabilities } = link.traits;
-      return !capabilities.has("aikv") || capabilities.has(form);
-    }
+  /** Whether it reads what has been added in a version of Redis. */
+  knows(link: ReplicaLink, form: RdbForm): boolean {
     if (this.isAikv(link)) return true;
     const declared = this.#declaredBy(link);
     if (declared !== undefined) return knowsCommandsOf(declared, form);

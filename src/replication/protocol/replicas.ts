@@ -3,12 +3,7 @@
  * and when that begins, how far each of them is.
  */
 
-import {
-  type Announced,
-  REDIS_REPLICA_WARNING,
-  SEARCH_DEFINITIONS,
-  typeCapability,
-} from "./announced_types.ts";
+import { REDIS_REPLICA_WARNING } from "./announced_types.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
 import type { SetTimer } from "../../base/platform.ts";
@@ -21,6 +16,7 @@ import {
   SocketSync,
 } from "./full_sync.ts";
 import { GroupCommit } from "./group_commit.ts";
+import { NO_ID } from "./history.ts";
 import type { ReplicaTraits } from "./replica.ts";
 import { ReplicaForms } from "./replica_forms.ts";
 import { ReplicaLink, type ReplicaPort } from "./replica_link.ts";
@@ -66,8 +62,8 @@ export interface ReplicasParts extends FullSyncParts {
   isSnapshotBusy(): boolean;
   /** The reason why a replica of this kind cannot have the data, if there is any. */
   problemOf(request: SnapshotRequest): string | undefined;
-  /** The types that not every AiKv has, and of which there are values in memory. */
-  newerTypesInUse(): readonly Announced[];
+  /** Whether there are search definitions, which only an AiKv takes. */
+  hasSearch(): boolean;
   /** The oldest form that has a place for all data. */
   neededForm(): RdbForm;
   /** Whether streams may have producers, or entries that XNACK has given back. */
@@ -185,17 +181,13 @@ export class Replicas {
             offset + 1
           }, but its history ends here at ${history.endOf(id)! + 1}`
           : `Partial resynchronization not accepted: unknown replication ID '${id}' (this server has '${history.id}' and '${
-            history.previous?.id ?? "0".repeat(40)
+            history.previous?.id ?? NO_ID
           }')`,
       );
       return false;
     }
     const foreign = stream.foreignBehind(offset);
-    if (
-      foreign.some((needed) => !this.#forms.knows(link, needed)) ||
-      this.#forms.missingType(link, this.#parts.newerTypesInUse()) !== undefined
-    ) {
-      if (this.#forms.isAikv(link)) stream.noteRefused(offset);
+    if (foreign.some((needed) => !this.#forms.knows(link, needed))) {
       log.notice(
         `Partial resynchronization not accepted: replica ${link.name} does not support all commands in the backlog`,
       );
@@ -227,13 +219,12 @@ export class Replicas {
     const parts = this.#parts;
     const { log, stream, settings } = parts;
     const link = this.#newLink(port, traits, isOldKind);
-    const problem = this.#problemOf(link, parts.newerTypesInUse());
+    const problem = parts.problemOf(this.#requestOf(link));
     if (problem !== undefined) {
       log.warning(`Rejected replica ${link.name}: ${problem}`);
       return problem;
     }
-    const hasSearch = parts.newerTypesInUse().includes(SEARCH_DEFINITIONS);
-    if (hasSearch && this.#isRedisServer(link)) {
+    if (parts.hasSearch() && this.#isRedisServer(link)) {
       log.warning(REDIS_REPLICA_WARNING);
     }
     this.#parts.counters.full++;
@@ -242,9 +233,7 @@ export class Replicas {
       stream.begin();
       stream.open();
       log.notice(
-        `Replication backlog created, with the IDs '${stream.history.id}' and '${
-          "0".repeat(40)
-        }'`,
+        `Replication backlog created, with the IDs '${stream.history.id}' and '${NO_ID}'`,
       );
     }
     const joinable = [...this.#syncs].find((sync) =>
@@ -344,29 +333,10 @@ export class Replicas {
     return { form: this.#forms.formOf(link), content, isDirect };
   }
 
-  /** The reason why a replica cannot have the data, if there is any. */
-  #problemOf(
-    link: ReplicaLink,
-    newerTypes: readonly Announced[],
-  ): string | undefined {
-    const type = this.#forms.missingType(link, newerTypes);
-    if (type === SEARCH_DEFINITIONS) {
-      return "ERR this replica's release of AiKv does not support search. Upgrade it, or delete the indexes and dictionaries that FT._DUMP lists";
-    }
-    return type === undefined
-      ? this.#parts.problemOf(this.#requestOf(link))
-      : `ERR this replica's release of AiKv does not support ${
-        type.nouns[1]
-      }. Upgrade it, or find them with SCAN 0 TYPE ${type.name} and DEL them`;
-  }
-
   /** Closes replicas that cannot hold the data any more; the next try tells them why. */
   refuseUnfit(): void {
-    const { stream } = this.#parts;
-    const newerTypes = this.#parts.newerTypesInUse();
-    for (const type of newerTypes) stream.noteForeign(typeCapability(type));
     for (const link of this.links) {
-      const problem = this.#problemOf(link, newerTypes) ??
+      const problem = this.#parts.problemOf(this.#requestOf(link)) ??
         (this.#forms.isInDoubt(link)
           ? "a full sync is needed to confirm that its Redis version supports the data"
           : undefined);

@@ -21,10 +21,6 @@ import type { RdbForm } from "../../persistence/mod.ts";
 import { ReplicationBacklog } from "./backlog.ts";
 import { History, relatedId } from "./history.ts";
 import { StreamTimes } from "./stream_times.ts";
-import type { TypeCapability } from "./announced_types.ts";
-
-/** A form of the data or a data type, which a replica needs for a part of the stream. */
-type Requirement = RdbForm | TypeCapability;
 
 /** Dependencies of the stream. */
 export interface StreamParts {
@@ -75,11 +71,9 @@ export class ReplicationStream implements Sink {
   #question = "";
   #isFlushScheduled = false;
   /** Forms of data that those commands need which are being written. */
-  readonly #foreign = new Set<Requirement>();
+  readonly #foreign = new Set<RdbForm>();
   /** Offsets up to which there are commands that only readers of a form know. */
-  readonly #foreignOffsets = new Map<Requirement, number>();
-  /** One more than the last offset from which an AiKv was not allowed to resume. */
-  #refusedEnd = 0;
+  readonly #foreignOffsets = new Map<RdbForm, number>();
 
   constructor(parts: StreamParts) {
     this.#parts = parts;
@@ -115,7 +109,6 @@ export class ReplicationStream implements Sink {
     // Commands from before are not in the backlog, so nobody can miss them.
     this.#foreign.clear();
     this.#foreignOffsets.clear();
-    this.#refusedEnd = 0;
     if (this.#isWriting) this.#parts.effects.subscribe(this);
   }
 
@@ -244,27 +237,14 @@ export class ReplicationStream implements Sink {
     this.onLonger();
   }
 
-  /** The commands being run are known only to those who read a form of the data, or have a type. */
-  noteForeign(form: Requirement): void {
+  /** The commands being run are known only to those who read a form of the data. */
+  noteForeign(form: RdbForm): void {
     this.#foreign.add(form);
   }
 
   /** Only readers of this form may resume from the present offset, or an earlier one. */
   requireForm(form: RdbForm): void {
     this.#foreignOffsets.set(form, this.offset + 1);
-  }
-
-  /** An AiKv cannot resume from an offset, although the backlog has it. */
-  noteRefused(offset: number): void {
-    this.#refusedEnd = Math.max(
-      this.#refusedEnd,
-      Math.min(offset + 1, this.offset),
-    );
-  }
-
-  /** The oldest offset from which a shard may tell a replica to resume. */
-  get resumableOffset(): number {
-    return Math.max(this.#backlog?.start ?? this.offset, this.#refusedEnd);
   }
 
   #placeForeign(): void {
@@ -276,7 +256,7 @@ export class ReplicationStream implements Sink {
   }
 
   /** Forms that whoever goes on from an offset must be able to read. */
-  foreignBehind(offset: number): readonly Requirement[] {
+  foreignBehind(offset: number): readonly RdbForm[] {
     return [...this.#foreignOffsets]
       .filter(([, end]) => offset < end).map(([form]) => form);
   }

@@ -312,7 +312,6 @@ export class Search implements CatalogKeeper {
     if (call.isRewritten) call.rewrite(["FT.DROPINDEX", change.deletesKeysOf!]);
     call.addDirty(1);
     const { log, replication } = call.services;
-    replication.refuseUnfit();
     if (replication.hasRedisReplicas && isEmpty(before) && !isEmpty(after)) {
       log.replication.warning(REDIS_REPLICA_WARNING);
     }

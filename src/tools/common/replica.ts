@@ -2,11 +2,7 @@
 
 import type { Stream } from "../../base/interfaces.ts";
 import { VALKEY_VERSION } from "../../base/version.ts";
-import {
-  MasterSession,
-  typeCapabilities,
-} from "../../replication/protocol/mod.ts";
-import { DATA_TYPES } from "../../types/registry.ts";
+import { MasterSession } from "../../replication/protocol/mod.ts";
 import type { Endpoint } from "./address.ts";
 
 const SILENT_LOG = { processId: 0, debug() {}, notice() {}, warning() {} };
@@ -33,6 +29,5 @@ export function introduce(
     version: VALKEY_VERSION,
     hasChannel: false,
     isRedis,
-    types: typeCapabilities(DATA_TYPES),
   });
 }

@@ -58,7 +58,7 @@ function lackedByAikv(
 /** Whether an AiKv, which may be older than this tool, has a type: it shows in `INFO datatypes`. */
 export function aikvHas(
   info: Info,
-  { isInEveryAikv, oldestServer }: TypeTraits,
+  { oldestServer }: TypeTraits,
 ): boolean {
-  return isInEveryAikv || info.get(oldestServer!.infoField) !== "";
+  return oldestServer === undefined || info.get(oldestServer.infoField) !== "";
 }

@@ -18,7 +18,6 @@ export const ARRAY: DataType = {
     infoField: "arrays",
     count: (x) => x.arrayTotal(),
   },
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: ARRAY_COMMANDS,

@@ -26,7 +26,6 @@ export const HASH: DataType = {
   eventClass: "hash",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: {
     noun: "fields",
     removeCommand: "HDEL",

@@ -20,7 +20,6 @@ export const JSON_DOCUMENT: DataType = {
     typeNames: ["ReJSON-RL"],
   },
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: true,
   commands: JSON_COMMANDS,

@@ -23,7 +23,6 @@ export const LIST: DataType = {
   eventClass: "list",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: LIST_COMMANDS,

@@ -27,7 +27,6 @@ export const SET: DataType = {
   eventClass: "set",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: {
     areRemovedBeforeWrites: true,
     noun: "members",

@@ -15,7 +15,6 @@ export const STREAM: DataType = {
   eventClass: "stream",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: STREAM_COMMANDS,

@@ -26,7 +26,6 @@ export const STRING: DataType = {
   eventClass: "string",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: STRING_COMMANDS,

@@ -24,7 +24,6 @@ export const SUGGESTIONS: DataType = {
     infoField: "suggestion_dictionaries",
     count: (x) => x.suggestionsTotal(),
   },
-  isInEveryAikv: false,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: [ftSugadd, ftSugdel, ftSugget, ftSuglen],

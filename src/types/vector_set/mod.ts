@@ -24,7 +24,6 @@ export const VECTOR_SET: DataType = {
     infoField: "vector_sets",
     count: (x) => x.vectorSetTotal(),
   },
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: VECTOR_SET_COMMANDS,

@@ -22,7 +22,6 @@ export const ZSET: DataType = {
   eventClass: "zset",
   module: undefined,
   oldestServer: undefined,
-  isInEveryAikv: true,
   expiringElements: undefined,
   isReplicatedAsText: false,
   commands: ZSET_COMMANDS,

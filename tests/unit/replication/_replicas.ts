@@ -1,7 +1,13 @@
 /** Replicas that speak the protocol by hand, and their master. */
 
 import { strict as assert } from "node:assert";
+import { AIKV_CAPABILITIES } from "../../../src/replication/protocol/mod.ts";
 import { type TestClient, TestServer } from "../commands/server_harness.ts";
+
+/** The trait of a replica that is an AiKv. */
+export const AS_AIKV = AIKV_CAPABILITIES.map((name) => `capa ${name}`).join(
+  " ",
+);
 
 /** A replica that speaks the protocol by hand, and has been sent a snapshot. */
 export async function synchronize(

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { moduleData, stringPart } from "../persistence/rdb/_format.ts";
-import { attach, commands, startMaster } from "./_replicas.ts";
+import { AS_AIKV, attach, commands, startMaster } from "./_replicas.ts";
 
 Deno.test("a Redis gets each change of a document as a value of RedisJSON", async () => {
   const server = await startMaster({ "json-export-format": "redisjson" });
@@ -23,7 +23,7 @@ Deno.test("a Redis gets each change of a document as a value of RedisJSON", asyn
 Deno.test("when the format changes, a Redis needs a full sync and AiKv does not", async () => {
   const server = await startMaster();
   const client = server.connect();
-  const { replica: aikv } = await attach(server, "capa aikv");
+  const { replica: aikv } = await attach(server, AS_AIKV);
   const { replica, id, offset } = await attach(server, "listening-port 7000");
   await client.send("CONFIG SET json-export-format aikv");
   assert(!replica.isClosed);

@@ -1,6 +1,12 @@
 import { strict as assert } from "node:assert";
 import { TestServer } from "../commands/server_harness.ts";
-import { attach, commands, startMaster, synchronize } from "./_replicas.ts";
+import {
+  AS_AIKV,
+  attach,
+  commands,
+  startMaster,
+  synchronize,
+} from "./_replicas.ts";
 import { Storage } from "../../../src/persistence/node/storage.ts";
 import { Replication } from "../../../src/replication/node/replication.ts";
 
@@ -94,7 +100,7 @@ Deno.test("a replica that generates a reply is disconnected without it", async (
 Deno.test("to a Redis a document goes as a string, to AiKv as what it is", async () => {
   const server = await startMaster();
   const client = server.connect();
-  const { replica: aikv } = await attach(server, "capa aikv");
+  const { replica: aikv } = await attach(server, AS_AIKV);
   await client.send('JSON.SET d $ {"a":1}');
   assert.deepEqual(commands(await aikv.receive()), [
     "SELECT 0",

@@ -1,7 +1,13 @@
 /** What replicas are sent that are a Redis, whose version nobody knows. */
 
 import { strict as assert } from "node:assert";
-import { attach, commands, startMaster, synchronize } from "./_replicas.ts";
+import {
+  AS_AIKV,
+  attach,
+  commands,
+  startMaster,
+  synchronize,
+} from "./_replicas.ts";
 import { Replication } from "../../../src/replication/node/replication.ts";
 
 const REDIS = "listening-port 7000";
@@ -119,7 +125,7 @@ Deno.test("what a new option makes of a key goes to a Redis as its value", async
 Deno.test("without a Redis, commands go out as they are, and none goes on behind them", async () => {
   const server = await startMaster();
   const client = server.connect();
-  const { replica } = await attach(server, "capa aikv");
+  const { replica } = await attach(server, AS_AIKV);
   await client.send("RPUSH l a b", "LMOVEM l m LEFT RIGHT");
   const stream = await replica.receive();
   assert.deepEqual(commands(stream), [

@@ -113,7 +113,6 @@ const SKETCH: DataType = {
     valkeyName: undefined,
     typeNames: ["Sketch-01", "Sketch-02"],
   },
-  isInEveryAikv: false,
   oldestServer: { ...VECTOR_SET.oldestServer!, infoField: "sketches" },
   commands: [ADD, COUNT],
   groups: { sketch: "Sketches" },

@@ -166,11 +166,9 @@ async function askToSync(server: SimulatedServer, ...capabilities: string[]) {
 }
 
 serverTest(
-  "an AiKv without search is refused as a replica, and a Redis is warned of",
+  "the log warns of a Redis replica, which gets no indexes",
   async (server, world) => {
     await run(server, CREATE);
-    const older = await askToSync(server, "psync2", "aikv");
-    assert.match(String(await older.reply()), /does not support search/);
     await askToSync(server, "psync2");
     await world.until(
       "the warning",

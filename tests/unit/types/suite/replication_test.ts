@@ -1,10 +1,9 @@
 /** Replicas get the values of every type, or are refused if they cannot hold them. */
 
 import assert from "node:assert/strict";
-import { typeCapabilities } from "../../../../src/replication/protocol/mod.ts";
 import { DATA_TYPES } from "../../../../src/types/registry.ts";
 import { scaled } from "../../../_support/mod.ts";
-import { attach, startMaster } from "../../replication/_replicas.ts";
+import { AS_AIKV, attach, startMaster } from "../../replication/_replicas.ts";
 import { FIXTURES } from "./_fixtures.ts";
 import { Node } from "./_node.ts";
 import {
@@ -14,7 +13,6 @@ import {
   simulateEachType,
   write,
 } from "./_simulated.ts";
-import { Replication } from "../../../../src/replication/node/replication.ts";
 
 simulateEachType(
   "replicas on both engines get values by a full sync, and writes by the stream",
@@ -92,49 +90,21 @@ for (const { folder, type, samples } of FIXTURES) {
   });
 }
 
-for (const { folder, type, samples } of FIXTURES) {
-  const dataType = DATA_TYPES.find(({ name }) => name === type)!;
-  if (dataType.isInEveryAikv) continue;
-  Deno.test(`${folder}: a release of AiKv without the type is disconnected, and cannot resume`, async () => {
-    const master = await startMaster();
-    const node = new Node(master.server);
-    const capabilities = typeCapabilities(DATA_TYPES).map((name) =>
-      `capa ${name}`
+Deno.test("an AiKv that does not announce every type is refused", async () => {
+  const master = await startMaster();
+  const { id, offset } = await attach(master, AS_AIKV);
+  // Every release has had the types of Redis's server, and JSON.
+  const announced = DATA_TYPES.filter(({ module, oldestServer }) =>
+    oldestServer && module && module.name !== "vectorset"
+  );
+  assert(announced.length > 0);
+  for (const { name } of [...announced, { name: "search" }]) {
+    const older = master.connect();
+    await older.send(
+      `REPLCONF ${AS_AIKV.replace(` capa type:${name.toLowerCase()}`, "")}`,
     );
-    const current = await attach(master, "capa aikv", ...capabilities);
-    const { replica, id, offset } = await attach(master, "capa aikv");
-    const ask = async (request: string): Promise<string> => {
-      const again = master.connect();
-      await again.send("REPLCONF capa eof capa psync2 capa aikv");
-      return await again.send(request);
-    };
-    node.create(samples[0], "key");
-    assert.equal(await replica.receive(), "");
-    assert.deepEqual([replica.isClosed, current.replica.isClosed], [
-      true,
-      false,
-    ]);
-    const refusal = `-ERR this replica's release of AiKv does not support ${
-      dataType.nouns[1]
-    }`;
     for (const request of ["PSYNC ? -1", `PSYNC ${id} ${offset + 1}`]) {
-      assert((await ask(request)).startsWith(refusal), request);
+      assert.match(await older.send(request), /^-ERR .* Upgrade it/, name);
     }
-    // The backlog still has commands of the type.
-    node.run("DEL", "key");
-    assert.match(await ask(`PSYNC ${id} ${offset + 1}`), /^\+FULLRESYNC/);
-    const { startOffset } = master.server.get(Replication).directed;
-    assert(
-      startOffset > offset,
-      "a shard would tell the replica to resume for ever",
-    );
-    const resumed = master.connect();
-    await resumed.send(
-      `REPLCONF capa psync2 capa aikv ${capabilities.join(" ")}`,
-    );
-    assert.match(
-      await resumed.send(`PSYNC ${id} ${offset + 1}`),
-      /^\+CONTINUE/,
-    );
-  });
-}
+  }
+});
