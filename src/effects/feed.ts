@@ -9,7 +9,7 @@ import { type Core, SLOTS_ADDED, SLOTS_ANY } from "../core/mod.ts";
 /** `any`: one of them may concern any key, and what was added is of no use. */
 export type SlotEffects = "added" | "any" | "out of memory";
 
-/** See the top of the file. The owner frees it. */
+/** A buffer of effects for one sink, in the core's memory. The owner frees it. */
 export class Feed {
   readonly #core: Core;
   readonly #feed: number;

@@ -28,19 +28,7 @@ export type {
 } from "./lsm/mod.ts";
 export { StoreUnreadable } from "../keyspace/mod.ts";
 
-export {
-  type DecidedRecord,
-  decodeEntry,
-  decodeLedger,
-  entryInFrame,
-  isEntryInFrame,
-  LEDGER_CAPABILITY,
-  LedgerCorruption,
-  type LedgerEntry,
-  type PreparedRecord,
-  REDO_BYTES_MAX,
-  TransactionLedger,
-} from "./ledger/mod.ts";
+export * from "./ledger/mod.ts";
 export { blessedKeys } from "./snapshots/blessed.ts";
 export {
   FORMS,
@@ -48,11 +36,7 @@ export {
   SnapshotAborted,
   Snapshots,
 } from "./snapshots/snapshot.ts";
-export type {
-  RdbForm,
-  SnapshotAccess,
-  SnapshotFormat,
-} from "./snapshots/snapshot.ts";
+export type { RdbForm, SnapshotAccess } from "./snapshots/snapshot.ts";
 export type { ReplicationPosition } from "./rdb/bytes.ts";
 export type { FrameOptions, RecordOutput } from "./rdb/frame.ts";
 export { BareStream, type RdbSink, RdbStream } from "./rdb/stream.ts";
@@ -61,37 +45,11 @@ export type { RdbFileOptions } from "./rdb/file.ts";
 export { fileSource, RdbError, RdbLoad } from "./rdb/load.ts";
 export { noData } from "./rdb/no_data.ts";
 export type { RdbLoadOptions, RdbSource } from "./rdb/load.ts";
-export { lastProblemText, PROBLEM_MEMORY } from "../core/mod.ts";
+export { lastProblemText } from "../core/mod.ts";
 export { MAGIC_BYTES, parseMagic } from "./rdb/signature.ts";
 export { BackgroundSave, writeNow } from "./rdb/save.ts";
 export type { SaveParts, SnapshotFile, SnapshotOutput } from "./rdb/save.ts";
-export {
-  Aof,
-  AofChecker,
-  AofDirectory,
-  AofError,
-  CommandFile,
-  loadAof,
-  Manifest,
-  Provenance,
-  sizeToLoad,
-  StateLines,
-} from "./aof/mod.ts";
-export type {
-  AofFigures,
-  AofLog,
-  AofParts,
-  AofSettings,
-  BaseFile,
-  BaseOptions,
-  LoadParts,
-  LoadResult,
-  LogRunner,
-  Repair,
-  RewriteStart,
-  RunFailure,
-  RunStop,
-} from "./aof/mod.ts";
+export * from "./aof/mod.ts";
 export {
   declareTypeForms,
   findUnfitKey,
@@ -100,7 +58,7 @@ export {
 export { type StoreFile, SwapFile, TableTransfer } from "./lsm/mod.ts";
 export { CURRENT } from "./lsm/mod.ts";
 export { LEDGER_FILE } from "./lsm/table_transfer.ts";
-export { ledgerInHeader } from "./rdb/ledger_field.ts";
+export { scanHeader } from "./rdb/header.ts";
 export type {
   CatalogKeeper,
   SavedCatalog,

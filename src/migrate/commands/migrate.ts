@@ -193,6 +193,7 @@ function removeDelivered(call: Call, keys: readonly string[]): void {
 function optionsOrReply(call: Call): Options | undefined {
   const given = new Set<string>();
   let credentials: string[] = [];
+  let keys = [KEY];
   for (let i = FIRST_OPTION; i < call.argc; i++) {
     const option = call.argWord(i);
     if (option === "keys") {
@@ -203,8 +204,8 @@ function optionsOrReply(call: Call): Options | undefined {
         return undefined;
       }
       const count = call.argc - i - 1;
-      const keys = Array.from({ length: count }, (_, n) => i + 1 + n);
-      return optionsOf(given, credentials, keys);
+      keys = Array.from({ length: count }, (_, n) => i + 1 + n);
+      break;
     }
     const valueCount = VALUES_OF_OPTION.get(option);
     if (valueCount === undefined || i + valueCount >= call.argc) {
@@ -221,18 +222,6 @@ function optionsOrReply(call: Call): Options | undefined {
     }
     i += valueCount;
   }
-  return optionsOf(given, credentials, [KEY]);
-}
-
-function optionsOf(
-  given: ReadonlySet<string>,
-  credentials: readonly string[],
-  keys: readonly number[],
-): Options {
-  return {
-    isCopy: given.has("copy"),
-    replaces: given.has("replace"),
-    credentials,
-    keys,
-  };
+  const [isCopy, replaces] = [given.has("copy"), given.has("replace")];
+  return { isCopy, replaces, credentials, keys };
 }

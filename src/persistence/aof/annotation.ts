@@ -20,7 +20,7 @@
  * anywhere, or written on by a Redis, stays right.
  */
 
-import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import { concatenated, fromBytes } from "../../base/byte_string.ts";
 import { writeLatin1 } from "../../base/latin1.ts";
 import type { Pieces } from "../../base/pieces.ts";
 import { writeDecimal, writeLineEnd } from "../../base/resp/encoder.ts";
@@ -166,7 +166,7 @@ const STATE_LINES_JOINED = 32;
 export function stateLines(state: Uint8Array): string {
   let lines = "";
   for (const piece of piecesOf(state, STATE_PIECE_BYTES)) {
-    lines += `${STATE_PREFIX}${btoa(fromBytes(piece))}\r\n`;
+    lines += `${STATE_PREFIX}${piece.toBase64()}\r\n`;
   }
   return lines;
 }
@@ -192,7 +192,7 @@ export class StateLines {
       return isGuarded ? pieces : undefined;
     }
     try {
-      this.#lines.push(toBytes(atob(line.slice(STATE_PREFIX.length))));
+      this.#lines.push(Uint8Array.fromBase64(line.slice(STATE_PREFIX.length)));
     } catch {
       // Without this piece the state's lengths do not add up, and it is not used.
     }

@@ -307,7 +307,7 @@ export class Aof {
   stop(): void {
     if (!this.isOn) return;
     this.#parts.effects.close();
-    this.#unsubscribe();
+    this.#parts.effects.unsubscribe(this.writer);
     this.#abortRewrite();
     if (this.#target === "temporary") this.#dropTemporary();
     else this.writer.close();
@@ -327,10 +327,6 @@ export class Aof {
       return true;
     }
     return this.writer.close();
-  }
-
-  #unsubscribe(): void {
-    this.#parts.effects.unsubscribe(this.writer);
   }
 
   // ---------------------------------------------------------------- rewriting
@@ -525,7 +521,7 @@ export class Aof {
 
   /** While waiting to be on: drops what has gathered. */
   #dropTemporary(): void {
-    this.#unsubscribe();
+    this.#parts.effects.unsubscribe(this.writer);
     this.writer.discard();
     const path = this.directory.path(this.#temporaryName);
     this.#parts.log.notice(

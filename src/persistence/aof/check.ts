@@ -8,11 +8,11 @@ import { toText } from "../../base/byte_string.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
-import { fileSource, RdbError, RdbLoad } from "../rdb/load.ts";
+import { type Documents, fileSource, RdbError, RdbLoad } from "../rdb/load.ts";
 import { isRdb, SIGNATURE_BYTES } from "../rdb/signature.ts";
 import { logMarkPath, writeRepairMark } from "../repair_mark.ts";
-import type { Documents } from "../rdb/load.ts";
 import { lockName } from "./directory.ts";
+import { startOfFile } from "./file_ends.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
 import { leaveOut, type Omission } from "./repair.ts";
 import { type Damage, type Survey, Surveyor } from "./survey.ts";
@@ -60,27 +60,21 @@ interface Damaged {
   readonly lostCommands: number;
 }
 
-/** Prints every now and then how much of a file is checked. */
-class Progress {
-  readonly #path: string;
-  readonly #size: number;
-  readonly #print: (line: string) => void;
-  #next = PROGRESS_BYTES;
-
-  constructor(path: string, size: number, print: (line: string) => void) {
-    this.#path = path;
-    this.#size = size;
-    this.#print = print;
-  }
-
-  note(offset: number): void {
-    if (offset < this.#next) return;
-    this.#next = offset + PROGRESS_BYTES;
-    this.#print(`${this.#path}: ${Math.floor(offset / this.#size * 100)} %`);
-  }
+/** Makes a callback that takes offsets in a file, and prints the progress now and then. */
+function progressPrinter(
+  path: string,
+  size: number,
+  print: (line: string) => void,
+): (offset: number) => void {
+  let next = PROGRESS_BYTES;
+  return (offset) => {
+    if (offset < next) return;
+    next = offset + PROGRESS_BYTES;
+    print(`${path}: ${Math.floor(offset / size * 100)} %`);
+  };
 }
 
-/** See the top of the file. */
+/** Checks and repairs the files that `aikv-check` is given. */
 export class AofChecker {
   readonly #core: Core;
   readonly #files: Files;
@@ -155,14 +149,10 @@ export class AofChecker {
       print(`${path} is empty`);
       return true;
     }
-    const progress = new Progress(path, size, print);
-    const offset = this.#isRdb(path) ? this.#checkRdb(path, progress) : 0;
-    const surveyor = new Surveyor(
-      this.#core,
-      this.#files,
-      path,
-      (offset) => progress.note(offset),
-    );
+    const progress = progressPrinter(path, size, print);
+    const start = startOfFile(this.#files, path, SIGNATURE_BYTES);
+    const offset = isRdb(start) ? this.#checkRdb(path, progress) : 0;
+    const surveyor = new Surveyor(this.#core, this.#files, path, progress);
     const survey = surveyor.survey(offset);
     const validBytes = survey.damages[0]?.from ?? survey.writtenBytes;
     print(
@@ -193,19 +183,8 @@ export class AofChecker {
     });
   }
 
-  #isRdb(path: string): boolean {
-    const file = this.#files.openToRead(path);
-    try {
-      const start = new Uint8Array(SIGNATURE_BYTES);
-      file.read(start);
-      return isRdb(start);
-    } finally {
-      file.close();
-    }
-  }
-
   /** Reads an RDB through; where it ends. */
-  #checkRdb(path: string, progress: Progress): number {
+  #checkRdb(path: string, progress: (offset: number) => void): number {
     const { print } = this.#options;
     const load = new RdbLoad(this.#core, fileSource(this.#files, path), {
       replaces: false,
@@ -217,7 +196,7 @@ export class AofChecker {
       loadLibraryParts: () => undefined,
     });
     try {
-      while (load.step(() => true)) progress.note(load.loadedBytes);
+      while (load.step(() => true)) progress(load.loadedBytes);
       print(`${path}: RDB of ${load.loadedKeys} keys is OK`);
       return load.loadedBytes;
     } finally {

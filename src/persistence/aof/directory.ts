@@ -46,7 +46,7 @@ export function lockName(prefix: string): string {
   return `${prefix}.lock`;
 }
 
-/** See the top of the file. */
+/** Locks, lists, renames and deletes the files of one log. */
 export class AofDirectory {
   readonly files: Files;
   readonly #log: AofLog;

@@ -23,7 +23,7 @@ export interface Unchecked {
   readonly crc: number;
 }
 
-/** See the top of the file. Every method throws `FileError`. */
+/** An incremental file that is open for appending. Every method throws `FileError`. */
 export class IncrFile {
   #path: string;
   readonly #inode: number;

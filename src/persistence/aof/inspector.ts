@@ -12,7 +12,7 @@ import {
 } from "../../core/mod.ts";
 import type { LogRunner, RunStop } from "./log_reader.ts";
 
-/** See the top of the file. */
+/** A runner that only counts commands and follows transactions. */
 export class Inspector implements LogRunner {
   taken = 0;
   openBytes = 0;

@@ -17,7 +17,7 @@ import {
   type Stretch,
 } from "./log_reader.ts";
 import { Surveyor } from "./survey.ts";
-import { writtenBytes } from "./written.ts";
+import { startOfFile, writtenBytes } from "./file_ends.ts";
 
 /** Work between two looks at the clients. */
 const SLICE_MS = 20;
@@ -79,7 +79,7 @@ export function sizeToLoad(directory: AofDirectory): number {
 }
 
 /**
- * See the top of the file. Whoever drives it may do something else whenever it
+ * Replays the files that the manifest lists. Whoever drives it may do something else whenever it
  * yields the bytes of all files that are read. Throws `AofError`; the log has
  * the reason.
  */
@@ -117,13 +117,10 @@ class Loader {
   }
 
   #total(): number {
-    const { directory, log } = this.#parts;
+    const { directory } = this.#parts;
     for (const { name } of directory.manifest.files) {
-      if (directory.sizeOf(name) >= 0) continue;
-      const message =
-        `The AOF file ${name} is missing: No such file or directory`;
-      log.warning(message);
-      throw new AofError(message);
+      if (directory.exists(name)) continue;
+      this.#fail(`The AOF file ${name} is missing: No such file or directory`);
     }
     return sizeToLoad(directory);
   }
@@ -159,7 +156,10 @@ class Loader {
     if (directory.sizeOf(name) === 0) return true;
     const offset = yield* this.#loadPreamble(name);
     this.#cutUnwritten(name, isLast, offset);
-    const file = this.#open(name);
+    const file = this.#opening(
+      name,
+      (path) => directory.files.openToRead(path),
+    );
     file.seek(offset);
     const reader = new LogReader(core, file, runner, offset);
     reader.onAnnotation = (line) => {
@@ -198,29 +198,21 @@ class Loader {
     }
   }
 
-  #open(name: string) {
-    const { directory, log } = this.#parts;
+  #opening<Result>(name: string, open: (path: string) => Result): Result {
     try {
-      return directory.files.openToRead(directory.path(name));
+      return open(this.#parts.directory.path(name));
     } catch (error) {
-      const message = `Cannot read the AOF file ${name}: ${
-        fileErrorText(error)
-      }`;
-      log.warning(message);
-      throw new AofError(message);
+      this.#fail(`Cannot read the AOF file ${name}: ${fileErrorText(error)}`);
     }
   }
 
   /** Loads an RDB at the start of the file; where the commands begin. */
   *#loadPreamble(name: string): Generator<number, number> {
     const { directory, log, loadRdb } = this.#parts;
-    const file = this.#open(name);
-    const start = new Uint8Array(SIGNATURE_BYTES);
-    try {
-      file.read(start);
-    } finally {
-      file.close();
-    }
+    const start = this.#opening(
+      name,
+      (path) => startOfFile(directory.files, path, SIGNATURE_BYTES),
+    );
     if (!isRdb(start)) return 0;
     const isOld = name === directory.prefix;
     log.notice(
@@ -234,16 +226,13 @@ class Loader {
       return offset;
     } catch (error) {
       const what = isOld ? "preamble of the AOF file" : "base file";
-      const message =
-        `Error reading the RDB ${what} ${name}, AOF loading aborted`;
-      log.warning(`${fileErrorText(error)}`);
-      log.warning(message);
-      throw new AofError(message);
+      log.warning(fileErrorText(error));
+      this.#fail(`Error reading the RDB ${what} ${name}, AOF loading aborted`);
     }
   }
 
   *#readAll(name: string, reader: LogReader): Generator<number, LogEnd> {
-    const { clock, log } = this.#parts;
+    const { clock } = this.#parts;
     let sliceMs = clock.monotonicMs();
     try {
       for (;;) {
@@ -256,10 +245,9 @@ class Loader {
       }
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      const message =
-        `Unrecoverable error reading the append only file ${name}: ${error.message}`;
-      log.warning(message);
-      throw new AofError(message);
+      this.#fail(
+        `Unrecoverable error reading the append only file ${name}: ${error.message}`,
+      );
     }
   }
 

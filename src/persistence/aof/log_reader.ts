@@ -111,7 +111,7 @@ export interface Stretch {
 const STAR = 0x2a;
 const HASH = 0x23;
 
-/** See the top of the file. Owner of a block of the core's memory until `close`. */
+/** Feeds one file of a log to a runner, piece by piece. Owner of a block of the core's memory until `close`. */
 export class LogReader {
   /** Is given each annotation, after the commands before it have run. */
   onAnnotation: (line: string) => void = () => {};

@@ -18,6 +18,7 @@ import {
   type Signature,
 } from "./annotation.ts";
 import type { AofLog } from "./directory.ts";
+import { startOfFile } from "./file_ends.ts";
 
 /** Commands that may be of semantics 1 or 2 (src/base/semantics.ts). */
 export interface UnsignedLog {
@@ -67,13 +68,7 @@ export class Provenance implements UnsignedLog {
 
   /** Reads who wrote the RDB base of the log. Throws `FileError`. */
   readBase(files: Files, path: string): void {
-    const bytes = new Uint8Array(HEADER_BYTES);
-    const file = files.openToRead(path);
-    try {
-      file.read(bytes);
-    } finally {
-      file.close();
-    }
+    const bytes = startOfFile(files, path, HEADER_BYTES);
     const header = fromBytes(bytes);
     // Behind any other base, the first release is not expected to have appended.
     this.#isInDoubt = header.startsWith(FIRST_RELEASE_HEADER);

@@ -14,7 +14,7 @@ export interface Omission extends Stretch {
 }
 
 /**
- * See the top of the file. The old file is there until the new one is on the
+ * Replaces a file by a copy without some ranges. The old file is there until the new one is on the
  * disk. Throws `FileError`.
  */
 export function leaveOut(

@@ -8,7 +8,7 @@ const FAILURES_FREE = 3;
 const MINUTE_MS = 60_000;
 const MINUTES_MAX = 60;
 
-/** See the top of the file. */
+/** The back-off of automatic rewrites that keep failing. */
 export class RewriteLimit {
   failures = 0;
   #delayMinutes = 0;

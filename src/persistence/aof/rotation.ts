@@ -23,7 +23,7 @@ export interface RotationParts {
   warn(message: string): void;
 }
 
-/** See the top of the file. If it fails, the log goes on in the old file. */
+/** One change to the next incremental file, made in the background. If it fails, the log goes on in the old file. */
 export class Rotation {
   readonly #parts: RotationParts;
   readonly #before: Manifest;

@@ -8,7 +8,7 @@ import type { Files, ReadableFile } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import { Inspector } from "./inspector.ts";
 import { type LogEnd, LogReader, type Stretch } from "./log_reader.ts";
-import { writtenBytes } from "./written.ts";
+import { writtenBytes } from "./file_ends.ts";
 
 /** Something that cannot be run. */
 export interface Damage {
@@ -41,7 +41,7 @@ const COMMAND_START = /(?<=[\n\0])\*[1-9]\d{0,9}\r\n\$\d{1,10}\r\n/g;
 const START_BYTES_MAX = 32;
 const CHUNK_BYTES = 256 * 1024;
 
-/** See the top of the file. */
+/** Finds the valid and the corrupt parts of one file. */
 export class Surveyor {
   readonly #core: Core;
   readonly #files: Files;

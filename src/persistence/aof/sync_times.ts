@@ -13,7 +13,7 @@ const GROWTH = 1.25;
 /** A sync that takes longer than this is a stall. */
 const BRIEF_MS_MAX = 10;
 
-/** See the top of the file. */
+/** Decides from recent fsync times whether the next may block the thread. */
 export class SyncTimes {
   #lastMs = Infinity;
   /** About the least of the last few, since a busy machine makes single ones look slow. */

@@ -72,17 +72,14 @@ function bgsaveHandler(call: Call): void {
   if (snapshots.isSavingInBackground) {
     return call.reply.error("ERR Background save already in progress");
   }
-  // Half a transaction or script is not to be seen.
   const isOtherActive = engine === undefined && appendOnly.isRewriting;
-  if (isOtherActive && call.canBlock) {
-    if (call.argc === 1) {
-      return call.reply.error(
-        "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
-      );
-    }
-    snapshots.saving.isScheduled = true;
-    call.reply.simple("Background saving scheduled");
-  } else if (!call.canBlock) {
+  if (isOtherActive && call.canBlock && call.argc === 1) {
+    return call.reply.error(
+      "ERR Another child process is active (AOF?): can't BGSAVE right now. Use BGSAVE SCHEDULE in order to schedule a BGSAVE whenever possible.",
+    );
+  }
+  // Half a transaction or script is not to be seen.
+  if (isOtherActive || !call.canBlock) {
     snapshots.saving.isScheduled = true;
     call.reply.simple("Background saving scheduled");
   } else if (snapshots.saving.saveInBackground()) {

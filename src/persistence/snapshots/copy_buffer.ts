@@ -4,7 +4,7 @@
  * a new one each time would be as much garbage as the file is long.
  */
 
-/** See the top of the file. */
+/** A reusable buffer for bytes that must outlive a view of the core. */
 export class CopyBuffer {
   #block = new Uint8Array(0);
 

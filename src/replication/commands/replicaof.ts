@@ -35,24 +35,13 @@ export const replicaof: CommandSpec = {
 
 /** `SLAVEOF` */
 export const slaveof: CommandSpec = {
+  ...replicaof,
   name: "slaveof",
   summary: "Is the older name of REPLICAOF.",
   since: "1.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 3,
-  flags: ["admin", "noscript", "stale", "no_async_loading"],
   docFlags: ["deprecated"],
   deprecatedSince: "5.0.0",
   replacedBy: "`REPLICAOF`",
-  arguments: [
-    oneOf("args", [
-      block("host-port", [string("host"), integer("port")]),
-      block("no-one", [token("no", "NO"), token("one", "ONE")]),
-    ]),
-  ],
-  traits: { scope: "node", awaitsTransfers: true },
-  handler: replicaofHandler,
 };
 
 function replicaofHandler(call: Call): void {

@@ -5,13 +5,12 @@
  */
 
 import { randomId } from "../../base/random_id.ts";
-import { SnapshotAborted } from "../../persistence/mod.ts";
+import { scanHeader, SnapshotAborted } from "../../persistence/mod.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import type { Server } from "../../server/server.ts";
 import {
   emptyStartId,
   emptyStartOf,
-  keyCountsIn,
   lineageOf,
   LinkLost,
   type Position,
@@ -173,7 +172,7 @@ export class SyncGuard {
       return "master_started_empty";
     }
     // One of the IDs says nothing about the data: a healthy Redis changes its own too.
-    const counts = await transfer.peek(keyCountsIn);
+    const counts = await transfer.peek(scanHeader);
     if (counts === undefined) return undefined;
     const missing = sum(old.keysByDb.slice(0, counts.endDb)) - counts.keys;
     return missing > sum(old.keysByDb) / 2 ? "master_lacks_keys" : undefined;

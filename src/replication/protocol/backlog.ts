@@ -33,7 +33,7 @@ export interface BacklogReader {
   readonly neededOffset: number;
 }
 
-/** See the top of the file. */
+/** The recent bytes of the replication stream, which all replicas read. */
 export class ReplicationBacklog {
   /** The stream stays from the returned offset on, as it does for a reader. */
   keepFrom: () => number = () => Infinity;

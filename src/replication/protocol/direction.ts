@@ -7,7 +7,7 @@
 import { LinkLost } from "./link_lost.ts";
 import type { Position, SyncAnswer } from "./master_session.ts";
 
-/** See the top of the file. */
+/** What a shard tells its replica to take from a master. */
 export interface Direction {
   /** History that the master's stream has to be of. */
   readonly historyId: string;

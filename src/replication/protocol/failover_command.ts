@@ -51,7 +51,7 @@ export interface FailoverParts {
   takeBack(): void;
 }
 
-/** See the top of the file. */
+/** The state machine of the `FAILOVER` command. */
 export class Failover {
   readonly #parts: FailoverParts;
   #state: FailoverState = "no-failover";

@@ -12,6 +12,7 @@
  * The slowest replica sets the pace, until it is closed for being too slow.
  */
 
+import { fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { RdbForm, RdbSink } from "../../persistence/mod.ts";
 import type { Log } from "./parts.ts";
@@ -77,7 +78,7 @@ export interface FullSyncEvents {
   onDelivered(link: ReplicaLink): void;
 }
 
-/** See the top of the file. */
+/** One snapshot and the replicas that receive it. */
 export abstract class FullSync {
   /** Offset of the stream at which the snapshot was taken; undefined until it is. */
   offset: number | undefined = undefined;
@@ -207,7 +208,7 @@ export class SocketSync extends FullSync implements RdbSink {
       log.warning(
         this.links.size === 0
           ? "Diskless rdb transfer, last replica dropped, killing fork child."
-          : `Background transfer error: ${textOf(error)}`,
+          : `Background transfer error: ${fileErrorText(error)}`,
       );
       this.closeAll();
       return;
@@ -261,7 +262,7 @@ export class FileSync extends FullSync {
       }
     } catch (error) {
       if (!this.#isSave) {
-        log.warning(`Background saving error: ${textOf(error)}`);
+        log.warning(`Background saving error: ${fileErrorText(error)}`);
       }
       if (this.links.size > 0) {
         log.warning("SYNC failed. BGSAVE child returned an error");
@@ -324,8 +325,4 @@ export class FileSync extends FullSync {
     // Abandoned files are removed when the server starts.
     this.parts.files.removeInBackground(this.#path).catch(() => {});
   }
-}
-
-function textOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -23,7 +23,7 @@ export interface HeldStreamParts {
   onLost(error: LinkLost): void;
 }
 
-/** See the top of the file. */
+/** Buffers the master's stream while its snapshot is loaded. */
 export class HeldStream implements StreamSource {
   readonly #input: LinkInput;
   readonly #parts: HeldStreamParts;

@@ -39,7 +39,7 @@ export type Consumer = (
   count: number,
 ) => Promise<void> | "quiet" | undefined;
 
-/** See the top of the file. */
+/** The buffered input of a connection to a master. */
 export class LinkInput implements StreamSource {
   readonly #stream: Stream;
   readonly #events: LinkEvents;

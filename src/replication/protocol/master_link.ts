@@ -156,7 +156,7 @@ const TIMEOUTS: Readonly<Partial<Record<MasterLinkState, string>>> = {
   connected: "MASTER timeout: no data nor PING received...",
 };
 
-/** See the top of the file. */
+/** Connects to one master, syncs, and reconnects after failures. */
 export class MasterLink {
   readonly address: MasterAddress;
   readonly #parts: MasterLinkParts;

@@ -30,7 +30,7 @@ interface Trial {
   readonly sinceMs: number;
 }
 
-/** See the top of the file. */
+/** Remembers which RDB forms each replica has proved or declared that it reads. */
 export class ReplicaForms {
   /** The oldest form that has a place for all data. */
   readonly #neededForm: () => RdbForm;

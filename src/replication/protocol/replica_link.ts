@@ -23,7 +23,7 @@ export interface ReplicaPort {
   close(): void;
 }
 
-/** See the top of the file. */
+/** The master's side of its connection to one replica. */
 export class ReplicaLink implements ReplicaFigures, BacklogReader {
   readonly traits: ReplicaTraits;
   readonly port: ReplicaPort;

@@ -76,7 +76,7 @@ export interface ReplicasParts extends FullSyncParts {
   onChange(): void;
 }
 
-/** See the top of the file. */
+/** Admits replicas, starts their syncs and tracks their offsets. */
 export class Replicas {
   readonly groupCommit: GroupCommit;
   readonly #parts: ReplicasParts;

@@ -40,7 +40,7 @@ export const PING = "*1\r\n$4\r\nPING\r\n";
 /** Gathered bytes that go to the backlog at once, whatever else is due. */
 const GATHERED_BYTES_MAX = 1024 * 1024;
 
-/** See the top of the file. */
+/** The stream's history, offset and backlog. */
 export class ReplicationStream implements Sink {
   readonly audience = "replicas";
   readonly history: History;

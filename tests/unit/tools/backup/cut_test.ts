@@ -6,7 +6,7 @@ import {
   fromBytes,
   toBytes,
 } from "../../../../src/base/byte_string.ts";
-import { ledgerInHeader } from "../../../../src/persistence/mod.ts";
+import { scanHeader } from "../../../../src/persistence/mod.ts";
 import { commandsOf } from "../../../../src/base/resp/commands.ts";
 import { headerBytes } from "../../../../src/persistence/rdb/bytes.ts";
 import { Archive } from "../../../../src/tools/backup/archive/archive.ts";
@@ -196,12 +196,12 @@ Deno.test("the ledger is found in an RDB header once that is complete, and mutat
     ...{ libraries: [], databaseKeys: [], volatileKeys: [], ledger },
   });
   const bytes = concatenated([header, Uint8Array.of(0xff)]);
-  assert.deepEqual(ledgerInHeader(bytes), ledger);
+  assert.deepEqual(scanHeader(bytes)?.ledger, ledger);
   for (let length = 0; length < bytes.length; length += length < 200 ? 1 : 97) {
-    assert.equal(ledgerInHeader(bytes.subarray(0, length)), undefined);
+    assert.equal(scanHeader(bytes.subarray(0, length)), undefined);
   }
   for (let round = 0; round < 2000; round++) {
     const mutated = bytes.with(random.integer(0, 120), random.integer(0, 255));
-    assert((ledgerInHeader(mutated)?.length ?? 0) < bytes.length);
+    assert((scanHeader(mutated)?.ledger?.length ?? 0) < bytes.length);
   }
 });

@@ -6,7 +6,7 @@ import {
   LEDGER_FILE,
   LedgerCorruption,
   type LedgerEntry,
-  ledgerInHeader,
+  scanHeader,
 } from "../../../../persistence/mod.ts";
 import type { Archive } from "../../archive/archive.ts";
 import {
@@ -26,7 +26,7 @@ async function readState(
   for (const hash of files.find(({ name }) => name === wanted)?.chunks ?? []) {
     chunks.push(await archive.readChunk(hash));
     if (engine === "lsm") continue;
-    const state = ledgerInHeader(concatenated(chunks));
+    const state = scanHeader(concatenated(chunks))?.ledger;
     if (state !== undefined) return state;
   }
   if (engine === "lsm") return concatenated(chunks);

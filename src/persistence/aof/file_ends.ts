@@ -1,14 +1,29 @@
-/**
- * Where a log of commands ends. It always ends with a line, so zeroes at the end
- * of a file are space that it was given but that was not written before the power
- * failed.
- */
+/** Reads the two ends of a log's file. */
 
 import type { Files } from "../../base/interfaces.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 
-/** Bytes of a file without the zeroes at its end; never less than `from`. */
+/** The first bytes, which are zeros where the file is shorter. */
+export function startOfFile(
+  files: Files,
+  path: string,
+  count: number,
+): Uint8Array {
+  const bytes = new Uint8Array(count);
+  const file = files.openToRead(path);
+  try {
+    file.read(bytes);
+    return bytes;
+  } finally {
+    file.close();
+  }
+}
+
+/**
+ * Bytes of a file without the zeros at its end; never less than `from`. A log ends with a
+ * line, so those are space that was not written before the power failed.
+ */
 export function writtenBytes(files: Files, path: string, from: number): number {
   const file = files.openPositioned(path);
   try {
