@@ -31,10 +31,13 @@ Deno.test("when the format changes, a Redis needs a full sync and AiKv does not"
   assert(replica.isClosed);
   assert(!aikv.isClosed);
   for (
-    const [trait, reply] of [["aikv", "+CONTINUE"], ["eof", "+FULLRESYNC"]]
+    const [trait, reply] of [[AS_AIKV, "+CONTINUE"], [
+      "capa eof",
+      "+FULLRESYNC",
+    ]]
   ) {
     const again = server.connect();
-    await again.send(`REPLCONF capa ${trait}`);
+    await again.send(`REPLCONF ${trait}`);
     const answer = await again.send(`PSYNC ${id} ${offset + 1}`);
     assert(answer.startsWith(reply), answer);
   }
