@@ -445,7 +445,7 @@ export interface HttpExchange {
   readonly target: string;
   /** By its name in lower case. */
   header(name: string): string | undefined;
-  /** Undefined if it is too long, or the connection is lost. Reading a long one waits for `whenRoom`, and rejects as that does. */
+  /** Undefined if it is too long, or the connection is lost. Reading a long one waits for `whenRoom`, and rejects as that does. A long one has a buffer of its own. */
   body(
     bytesMax: number,
     whenRoom: (bytes: number) => Promise<unknown>,

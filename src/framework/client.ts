@@ -224,6 +224,8 @@ export class Client extends Parkable implements Subscriber {
   scriptCommands = 0;
   netInputBytes = 0;
   netOutputBytes = 0;
+  /** The bytes that an HTTP peer has taken. `netOutputBytes` counts a reply only when it has taken all of it. */
+  streamedBytes = 0;
   readEvents = 0;
   pipelines = 0;
   commandsBefore = 0;

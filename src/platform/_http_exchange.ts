@@ -84,26 +84,35 @@ export class Exchange implements HttpExchange {
     if (length > bytesMax) return Promise.resolve(undefined);
     return new Promise((resolve, reject) => {
       const chunks: Uint8Array[] = [];
+      /** A long body is copied here as it comes, so that its chunks die young. */
+      let whole: Uint8Array | undefined;
       let bytes = 0;
+      const gather = (): void => {
+        whole = new Uint8Array(length);
+        whole.set(Buffer.concat(chunks.splice(0)));
+        message.resume();
+      };
       message.on("data", (chunk: Uint8Array) => {
-        const wasShort = bytes <= SHORT_BODY_BYTES;
+        const start = bytes;
         bytes += chunk.length;
-        if (wasShort && bytes > SHORT_BODY_BYTES) {
-          message.pause();
-          whenRoom(length).then(() => message.resume(), (error) => {
-            // The response discards the rest.
-            bytes = Infinity;
-            reject(error);
-          });
-        }
-        if (bytes <= bytesMax) return void chunks.push(chunk);
-        chunks.length = 0;
-        resolve(undefined);
+        if (bytes > bytesMax) return resolve(undefined);
+        if (whole !== undefined) return whole.set(chunk, start);
+        chunks.push(chunk);
+        if (start > SHORT_BODY_BYTES || bytes <= SHORT_BODY_BYTES) return;
+        message.pause();
+        whenRoom(length).then(gather).catch((error) => {
+          // The response discards the rest.
+          bytes = Infinity;
+          reject(error);
+        });
       });
-      message.on(
-        "end",
-        () => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks)),
-      );
+      message.on("end", () =>
+        resolve(
+          whole?.subarray(0, bytes) ??
+            (chunks.length === 1 && bytes <= SHORT_BODY_BYTES
+              ? chunks[0]
+              : Buffer.concat(chunks)),
+        ));
       for (const event of ["error", "close"]) {
         message.on(event, () => resolve(undefined));
       }

@@ -4,6 +4,7 @@ import { toText } from "../base/byte_string.ts";
 import type { HttpConnection, HttpExchange } from "../base/interfaces.ts";
 import { REST_BODY_BYTES_MAX } from "../base/limits.ts";
 import { elementsOf, isError } from "../base/resp/replies.ts";
+import { LONG_BUFFER_BYTES } from "../core/mod.ts";
 import { callKindOf } from "../server/clients/call_kinds.ts";
 import type { Server } from "../server/server.ts";
 import { BodyRoom } from "./body_room.ts";
@@ -12,9 +13,12 @@ import { runPipeline } from "./pipeline.ts";
 import {
   type Batch,
   type Command,
+  elementCountOf,
+  hasJsonBody,
   parseBatch,
   parseTarget,
   Refusal,
+  type Target,
   tokenRefusal,
   wellFormed,
 } from "./requests.ts";
@@ -34,8 +38,10 @@ const METHODS = ["GET", "POST", "PUT", "HEAD"];
 /** Either identifies Upstash's client. */
 const SDK_HEADERS = ["upstash-telemetry-sdk", "upstash-sync-token"];
 const NO_BODY = new Uint8Array(0);
-/** Bytes of V8's heap that a byte of JSON may take: `[],` is an array. */
-const HEAP_PER_BYTE = 24;
+/** The copies of a body on its way to the query buffer: as a value, and as JSON. */
+const COPIES = { value: 1, json: 3 };
+/** Bytes of V8's heap for an element of a JSON body, beside its text. */
+const ELEMENT_BYTES = 64;
 /** Proxies and `fetch` give up a response in which nothing comes. */
 const HEARTBEAT_MS = 15_000;
 
@@ -68,11 +74,14 @@ function formatOf(exchange: HttpExchange): Format {
 export class RestApi {
   readonly #server: Server;
   readonly #sessions = new WeakMap<HttpConnection, Session>();
-  readonly #bodyRoom: BodyRoom;
+  /** For bodies that are arriving, and for the commands that are made of them. */
+  readonly #readingRoom: BodyRoom;
+  readonly #runningRoom: BodyRoom;
 
   constructor(server: Server) {
     this.#server = server;
-    this.#bodyRoom = new BodyRoom(() => server.bufferRoom.bytesMax);
+    this.#readingRoom = new BodyRoom(server.transient, 1 / 2);
+    this.#runningRoom = new BodyRoom(server.transient, 1);
   }
 
   async answer(request: HttpExchange): Promise<void> {
@@ -80,10 +89,22 @@ export class RestApi {
     const exchange = withCors(request, restCorsOrigins, METHODS);
     if (exchange === undefined) return;
     const { connection, method } = exchange;
-    let room: Promise<() => void> | undefined;
-    // A refusal has given the request no room.
-    const giveBack = (): undefined =>
-      room = void room?.then((release) => release(), () => {});
+    let body: Uint8Array = NO_BODY;
+    const rooms: Promise<() => void>[] = [];
+    const take = (room: BodyRoom, bytes: number): Promise<unknown> => {
+      rooms.push(room.take(bytes));
+      return rooms.at(-1)!;
+    };
+    const giveBack = (): void => {
+      // The garbage collector would be too late for the next request.
+      if (body.length > LONG_BUFFER_BYTES) {
+        (body.buffer as ArrayBuffer).transfer(0);
+      }
+      // A refusal has given the request no room.
+      for (const room of rooms.splice(0)) {
+        room.then((release) => release(), () => {});
+      }
+    };
     try {
       if (!METHODS.includes(method)) {
         throw new Refusal("ERR the method must be GET, POST, PUT or HEAD", 405);
@@ -96,13 +117,15 @@ export class RestApi {
       // A stranger's body is not read, and a token may be revoked while a body arrives.
       let session = this.#sessionOf(connection, token);
       const hasBody = method === "POST" || method === "PUT";
-      const body = hasBody
-        ? await this.#bodyOf(
+      if (hasBody) {
+        body = await this.#bodyOf(
           exchange,
-          (bytes) => room = this.#bodyRoom.take(bytes),
-        )
-        : NO_BODY;
-      if (hasBody) session = this.#sessionOf(connection, token);
+          (bytes) => take(this.#readingRoom, bytes),
+        );
+        const bytes = this.#bytesToRun(target, body);
+        if (bytes > LONG_BUFFER_BYTES) await take(this.#runningRoom, bytes);
+        session = this.#sessionOf(connection, token);
+      }
       // Upstash's client sends `[]` along with a subscription.
       const isFeed = target.segments.length > 0 &&
         callKindOf(this.#server.table, target.segments) === "feed";
@@ -156,7 +179,7 @@ export class RestApi {
     exchange: HttpExchange,
     whenRoom: (bytes: number) => Promise<unknown>,
   ): Promise<Uint8Array> {
-    const { config: { values }, heapRoom } = this.#server;
+    const { values } = this.#server.config;
     const bytesMax = Math.min(
       values.clientQueryBufferLimit,
       REST_BODY_BYTES_MAX,
@@ -168,7 +191,22 @@ export class RestApi {
         413,
       );
     }
-    if (heapRoom.take(body.length * HEAP_PER_BYTE)) return body;
+    return body;
+  }
+
+  /** The memory that the commands of a body take until they have run. Throws a `Refusal`. */
+  #bytesToRun(target: Target, body: Uint8Array): number {
+    const { heapRoom, transient } = this.#server;
+    if (!hasJsonBody(target)) return body.length * COPIES.value;
+    const elementBytes = elementCountOf(body) * ELEMENT_BYTES;
+    const bytes = body.length * COPIES.json + elementBytes;
+    if (elementBytes > transient.bytesMax) {
+      throw new Refusal(
+        "OOM the request has too many arguments for the free memory, send fewer at a time",
+        413,
+      );
+    }
+    if (heapRoom.take(bytes)) return bytes;
     throw new Refusal("OOM no memory for the request", 503);
   }
 
@@ -224,6 +262,7 @@ export class RestApi {
     const body = new ResponseBody(
       exchange,
       isResp ? RESP_HEADERS : JSON_HEADERS,
+      session,
     );
     const isList = !isResp && form !== "single";
     let separator = "[";
@@ -261,7 +300,7 @@ export class RestApi {
     session: Session,
     command: Command,
   ): Promise<void> {
-    const body = new ResponseBody(exchange, EVENT_HEADERS);
+    const body = new ResponseBody(exchange, EVENT_HEADERS, session);
     /** Nothing may come between the pieces of an event. */
     let isWithinEvent = false;
     function* whole(pieces: Iterable<Piece>): Generator<Piece> {

@@ -1,28 +1,30 @@
-/** Long request bodies, which are outside the core until their commands have run. */
+/** The transient memory of long requests, which is outside the core until their commands have run. */
 
 import { HTTP_REQUEST_MS_MAX } from "../base/limits.ts";
+import type { TransientMemory } from "../framework/transient_memory.ts";
 import { Refusal } from "./requests.ts";
 
-/** A body is copied on its way to the query buffer. */
-const COPIES = 2;
 /** The rest of a request's time is left for reading its body. */
 const WAIT_MS_MAX = HTTP_REQUEST_MS_MAX / 2;
 
-/** Lets requests read long bodies in the order of their arrival, as many as fit. One always does. */
+/** Gives requests memory in the order of their arrival, to as many as fit. One always does. */
 export class BodyRoom {
-  readonly #bytesMax: () => number;
+  readonly #transient: TransientMemory;
+  readonly #share: number;
   readonly #waiting = new Set<{ bytes: number; admit(): void }>();
-  #usedBytes = 0;
+  #holderCount = 0;
 
-  constructor(bytesMax: () => number) {
-    this.#bytesMax = bytesMax;
+  /** @param share how much of the clients' transient memory may be in use afterwards */
+  constructor(transient: TransientMemory, share: number) {
+    this.#transient = transient;
+    this.#share = share;
   }
 
   /** Resolves when there is room, to the function that gives it back. Rejects with a `Refusal`. */
-  take(bodyBytes: number): Promise<() => void> {
-    const bytes = bodyBytes * COPIES;
+  take(bytes: number): Promise<() => void> {
     const release = (): void => {
-      this.#usedBytes -= bytes;
+      this.#holderCount--;
+      this.#transient.release(bytes);
       this.#admit();
     };
     return new Promise((resolve, reject) => {
@@ -42,10 +44,13 @@ export class BodyRoom {
   }
 
   #admit(): void {
+    const transient = this.#transient;
     for (const waiter of this.#waiting) {
-      const bytes = this.#usedBytes + waiter.bytes;
-      if (this.#usedBytes > 0 && bytes > this.#bytesMax()) return;
-      this.#usedBytes = bytes;
+      const fits = transient.usedBytes + waiter.bytes <=
+        transient.sharedBytesMax * this.#share;
+      if (this.#holderCount > 0 && !fits) return;
+      this.#holderCount++;
+      transient.hold(waiter.bytes);
       this.#waiting.delete(waiter);
       waiter.admit();
     }

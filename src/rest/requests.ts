@@ -1,6 +1,6 @@
 /** The commands of a request in Upstash's REST protocol. */
 
-import { decodeText, fromText } from "../base/byte_string.ts";
+import { decodeText, fromText, toBytes } from "../base/byte_string.ts";
 import type { Part } from "../base/resp/encoder.ts";
 
 /** The status and the text of a response that has no results. */
@@ -37,6 +37,7 @@ export interface Batch {
 const MALFORMED =
   "ERR failed to parse command: a command is an array of strings and numbers";
 const TOKEN = "_token";
+const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = toBytes('"\\,[{');
 
 /** Percent-decoding to bytes, which need not be UTF-8. */
 function decoded(text: string): string {
@@ -67,16 +68,36 @@ export function parseTarget(target: string): Target {
 }
 
 /** `pipeline` and `multi-exec` are no commands. */
-export function parseBatch(
-  { segments, parameters }: Target,
-  body: Uint8Array,
-): Batch {
+function formOf({ segments }: Target): Batch["form"] {
   const [first] = segments;
-  const form = segments.length === 1 &&
+  return segments.length === 1 &&
       (first === "pipeline" || first === "multi-exec")
     ? first
     : "single";
-  if (form === "single" && first !== undefined) {
+}
+
+/** If not, the body is an argument of the command in the path. */
+export function hasJsonBody(target: Target): boolean {
+  return target.segments.length === 0 || formOf(target) !== "single";
+}
+
+/** At least the number of values in a JSON text, which is not parsed for that. */
+export function elementCountOf(json: Uint8Array): number {
+  let count = 1;
+  let isInString = false;
+  for (let at = 0; at < json.length; at++) {
+    const byte = json[at];
+    if (byte === QUOTE) isInString = !isInString;
+    else if (isInString) at += Number(byte === BACKSLASH);
+    else if (byte === COMMA || byte === BRACKET || byte === BRACE) count++;
+  }
+  return count;
+}
+
+export function parseBatch(target: Target, body: Uint8Array): Batch {
+  const { segments, parameters } = target;
+  const form = formOf(target);
+  if (!hasJsonBody(target)) {
     const value = body.length > 0 ? [body] : [];
     return { form, commands: [[...segments, ...value, ...parameters]] };
   }
@@ -133,7 +154,7 @@ function isInexact(value: unknown): boolean {
     Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }
 
-/** Keeps all digits of a long number, where the runtime passes them. */
+/** Keeps all digits of a long number. */
 function exactNumber(
   _key: string,
   value: unknown,

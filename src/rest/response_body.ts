@@ -10,17 +10,24 @@ import { PIECE_BYTES } from "./responses.ts";
 
 export type Piece = string | Uint8Array;
 
+/** The client that gets a response. */
+interface Reader {
+  noteProgress(bytes: number): void;
+}
+
 export class ResponseBody {
   /** It can change until the response has begun. */
   status = 200;
   readonly #exchange: HttpExchange;
   readonly #headers: HttpHeaders;
+  readonly #reader: Reader;
   /** All text, or all bytes. */
   readonly #unsent: Piece[] = [];
   #unsentLength = 0;
   #stream: HttpBody | undefined = undefined;
 
-  constructor(exchange: HttpExchange, headers: HttpHeaders) {
+  constructor(exchange: HttpExchange, headers: HttpHeaders, reader: Reader) {
+    this.#reader = reader;
     this.#exchange = exchange;
     this.#headers = headers;
   }
@@ -62,6 +69,7 @@ export class ResponseBody {
   /** Sends what has been added. Returns a promise while the peer has much to read. */
   flush(): Promise<void> | undefined {
     this.#stream ??= this.#exchange.stream(this.status, this.#headers);
+    this.#reader.noteProgress(this.#unsentLength);
     return this.#stream.write(this.#takeUnsent());
   }
 

@@ -66,7 +66,7 @@ export class Session {
    * grows, until the result of `Take` resolves. It throws once the client is closed.
    */
   hold(reply: Uint8Array): ReplyView {
-    const { core, turns } = this.#server;
+    const { core } = this.#server;
     const { byteOffset, length } = reply;
     if (reply.buffer !== core.u8.buffer) return () => reply;
     return () => {
@@ -74,10 +74,15 @@ export class Session {
         reply = core.u8.subarray(byteOffset, byteOffset + length);
       }
       if (this.isClosed) throw this.#loss();
-      // The peer is reading.
-      this.#local.client!.lastInteractionMs = turns.nowMs;
       return reply;
     };
+  }
+
+  /** The peer takes so many bytes of a long response, so it is neither idle nor stalled. */
+  noteProgress(bytes: number): void {
+    const client = this.#local.client!;
+    client.streamedBytes += bytes;
+    client.lastInteractionMs = this.#server.turns.nowMs;
   }
 
   /** Passes on the replies. Rejects if the client is closed before, or `take` throws. */

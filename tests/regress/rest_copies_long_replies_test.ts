@@ -123,3 +123,12 @@ Deno.test("what UTF-8 cannot carry gets an error, and a removed value comes with
   assert.match(await ask("/", ["SET", "\ud800", 1]), /^400 .*lone surrogate/);
   assert.match(await ask("/", Uint8Array.of(0xff)), /^400 .*not UTF-8/);
 });
+
+Deno.test("a request is refused if its arguments would take more than the budget", async () => {
+  await using rest = await startRest("--maxmemory", "10mb");
+  const many = ["DEL", ...Array(1_200_000).fill("")];
+  assert.match(await rest.ask("/", many), /^413 .*too many arguments/);
+  const value = '",[{'.repeat(400_000);
+  assert.equal(await rest.ask("/", ["SET", "k", value]), '200 {"result":"OK"}');
+  assert.equal(await rest.admin.call("STRLEN", "k"), value.length);
+});

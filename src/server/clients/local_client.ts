@@ -59,6 +59,8 @@ export class LocalClient {
   /** Commands that the server has not taken yet, and the pieces of an incomplete reply. */
   readonly #input = new Queue<Uint8Array>();
   #pieces: Uint8Array[] = [];
+  /** The long buffers that `post` has made for that input. They are freed without waiting for the garbage collector. */
+  readonly #longFrames = new WeakSet<ArrayBufferLike>();
   #reader: ByteReader | undefined = undefined;
   /** The input waits for this. */
   #delay: Promise<void> | undefined = undefined;
@@ -115,6 +117,7 @@ export class LocalClient {
     for (const parts of commands) end = writeFrame(bytes, end, parts);
     this.#requests.push(request);
     if (isShort) return this.#handOver(bytes, end);
+    if (end > PIECE_BYTES) this.#longFrames.add(bytes.buffer);
     this.send(bytes.subarray(0, end));
   }
 
@@ -147,6 +150,12 @@ export class LocalClient {
     if (pieces.length === 0) return;
     const bytes = pieces.length === 1 ? pieces[0] : concatenated(pieces);
     this.#handOver(bytes, bytes.length);
+    for (const { buffer } of pieces) {
+      const isTaken = input.first?.buffer !== buffer;
+      if (isTaken && this.#longFrames.delete(buffer)) {
+        (buffer as ArrayBuffer).transfer(0);
+      }
+    }
   };
 
   #handOver(bytes: Uint8Array, count: number): void {
