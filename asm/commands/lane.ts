@@ -174,13 +174,13 @@ let kernelMisses: f64 = 0;
 
 /** A kernel with more arguments may repeat a value so often that its reply needs a bound. */
 const FEW_ARGUMENTS: u32 = 4;
-/** After so many bytes of replies, the reads of a transaction are left to handlers, which bound them together. */
+/** After so many bytes of replies, the commands of a transaction are left to handlers, which bound them together. */
 const UNBOUNDED_BYTES_MAX: u32 = 32 << 20;
 
 // @ts-ignore: decorator
 @inline
-function mayFollow(written: u32, kernel: u32): bool {
-  return written <= UNBOUNDED_BYTES_MAX || !kernelAt(kernel).isReading || refuse(DETOUR_DECLINED);
+function mayFollow(written: u32): bool {
+  return written <= UNBOUNDED_BYTES_MAX || refuse(DETOUR_DECLINED);
 }
 
 /** A reply that finds no room is left to the handler, for which keys can be demoted. */
@@ -264,7 +264,7 @@ export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
   laneMode(database, flags);
   // Its RESP is gone.
   laneCommandSet(0, 0);
-  const hasRun = mayFollow(outputWritten(), kernel) && laneRun(kernel);
+  const hasRun = mayFollow(outputWritten()) && laneRun(kernel);
   laneHashForget();
   return hasRun;
 }
@@ -335,7 +335,7 @@ function advance(): i32 {
     if (left != 0 && argc > 1) lookAhead(input, left);
     const id = nameFind();
     const kernel = foundKernel;
-    const hasRun = id >= 0 && kernel != 0 && mayFollow(written, kernel) && laneRun(kernel);
+    const hasRun = id >= 0 && kernel != 0 && mayFollow(written) && laneRun(kernel);
     laneHashForget();
     if (id < 0) return NEXT_UNKNOWN;
     if (!hasRun) return kernel == 0 ? id : afterRefusal(id, kernel);

@@ -57,16 +57,17 @@ export class ReplyWriter {
     this.#elementsMax = elementsMax;
   }
 
-  /** Writes what a script that spoke `protocol` returned. */
-  write(value: unknown, protocol: number): void {
+  /** Writes what a script that spoke `protocol` returned; false if an error has taken its place. */
+  write(value: unknown, protocol: number): boolean {
     this.#isResp3 = protocol === 3;
     const { x } = this.#core;
     const output = x.outputSelected();
     const start = x.outputLength(output);
     const problem = this.#write(value);
-    if (problem === undefined) return;
+    if (problem === undefined) return true;
     if (output !== 0) x.outputTruncate(output, start);
     this.#reply.error(`ERR ${problem}`);
+    return false;
   }
 
   /** Why it cannot be written, if so. */

@@ -1,6 +1,9 @@
-/** The error reply of a script that has failed, or may not begin. */
+/** The reply of a script: its result, or an error if it has failed or may not begin. */
 
 import type { Reply } from "../../core/mod.ts";
+import type { Call } from "../../framework/call.ts";
+import { REPLY_TOO_LARGE } from "../../framework/errors.ts";
+import type { Invoker } from "../../server/execution/invoker.ts";
 import {
   ALLOW_OOM,
   COMPATIBLE,
@@ -8,11 +11,41 @@ import {
   LUA_TTABLE,
   NO_CLUSTER,
   NO_WRITES,
+  ReplyWriter,
   type Runnable,
   type Table,
   textOf,
   type TValue,
+  untagged,
 } from "../mod.ts";
+
+/** Writes the results of scripts, within the bound of a reply. */
+export class ResultWriter {
+  readonly #call: Call;
+  readonly #invoker: Pick<Invoker, "boundReply">;
+  readonly #writer: ReplyWriter;
+
+  /** @param call the one that every handler is given */
+  constructor(call: Call, invoker: Pick<Invoker, "boundReply">) {
+    this.#call = call;
+    this.#invoker = invoker;
+    this.#writer = new ReplyWriter(call.core, call.reply);
+  }
+
+  /** Returns false if an error has taken the result's place, and the script is to be rolled back. */
+  write(result: TValue, protocol: number, canRollBack: boolean): boolean {
+    const call = this.#call;
+    const output = call.x.outputSelected();
+    const isBounded = canRollBack && !call.isReplay;
+    const start = isBounded ? this.#invoker.boundReply(call) : 0;
+    const isWritten = this.#writer.write(untagged(result), protocol);
+    if (call.x.outputUnbound(output, start) === 0) {
+      return isWritten || !isBounded;
+    }
+    call.reply.error(REPLY_TOO_LARGE);
+    return false;
+  }
+}
 
 /** Writes the error that a script has ended with. */
 export function replyScriptError(

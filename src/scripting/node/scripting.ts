@@ -29,7 +29,6 @@ import {
   type Outcome,
   type Program,
   ReplyReader,
-  ReplyWriter,
   type Runnable,
   type ScriptArguments,
   ScriptCache,
@@ -37,11 +36,14 @@ import {
   ScriptMachine,
   setHeapGauge,
   spend,
-  untagged,
 } from "../mod.ts";
 import type { Library } from "../libraries.ts";
 import { ScriptCaller, type ScriptState } from "./script_caller.ts";
-import { replyScriptError, startRefusal } from "./script_reply.ts";
+import {
+  replyScriptError,
+  ResultWriter,
+  startRefusal,
+} from "./script_reply.ts";
 import {
   argumentTables,
   type FoundScript,
@@ -89,7 +91,7 @@ export class Scripting implements ScriptRunner {
   readonly #undo: ScriptUndo;
   readonly #writer: ArgumentWriter;
   readonly #heap: ScriptHeap;
-  #replies: ReplyWriter | undefined = undefined;
+  #results: ResultWriter | undefined = undefined;
   #machine: ScriptMachine | undefined = undefined;
   #scripts: ScriptCache | undefined = undefined;
   #loader: LibraryLoader | undefined = undefined;
@@ -317,7 +319,7 @@ export class Scripting implements ScriptRunner {
     }
     const { x } = call;
     this.times.begin(script);
-    this.#replies ??= new ReplyWriter(call.core, call.reply);
+    this.#results ??= new ResultWriter(call, this.#server.executor.invoker);
     const run = newRun(call, script);
     this.#caller.begin(this.#rightsOf(call, script, isReadOnly));
     this.#heap.use.reset();
@@ -511,16 +513,13 @@ export class Scripting implements ScriptRunner {
         escape,
       );
     }
-    this.#undo.end(!machine.isError);
+    const { isError, result } = machine;
+    this.#undo.end(
+      !isError && this.#results!.write(result, state.protocol, this.#mayKill()),
+    );
     if (run.sliceStartMs !== undefined) this.#server.updateAdmission();
-    if (machine.isError) {
-      replyScriptError(
-        call.reply,
-        script,
-        machine.result,
-        run.killer !== undefined,
-      );
-    } else this.#replies!.write(untagged(machine.result), state.protocol);
+    const isKilled = run.killer !== undefined;
+    if (isError) replyScriptError(call.reply, script, result, isKilled);
   }
 
   // -------------------------------------------------------------- slow scripts

@@ -3,8 +3,8 @@
  * effects recorded, and again if memory ran out and some could be freed.
  *
  * Whatever the source of a command, its two bounds are set here: on the keys that it fetches
- * beyond the memory limit (asm/keyspace/cold_surplus.ts), and on the reply of a read
- * (asm/resp/output.ts). The reply of a write is never refused, as it may have the only copy of a value.
+ * beyond the memory limit (asm/keyspace/cold_surplus.ts), and on its reply (asm/resp/output.ts).
+ * The reply of a write may have the only copy of a value, so a write whose reply is refused is rolled back.
  */
 
 import { isStackOverflow } from "../../base/engine_limits.ts";
@@ -15,7 +15,12 @@ import * as errors from "../../framework/errors.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys } from "../../framework/key_positions.ts";
 import type { Services } from "../../framework/services.ts";
-import { CAP_CHANGES, CAP_DATA, CAP_NONE } from "../../core/mod.ts";
+import {
+  CAP_CHANGES,
+  CAP_DATA,
+  CAP_NONE,
+  REPLY_ROOM_BYTES_MIN,
+} from "../../core/mod.ts";
 import {
   FetchWouldBlock,
   isFetchFailure,
@@ -39,6 +44,12 @@ const DISK = 2;
 
 /** The base of a reply that is no part of a transaction's. */
 const NO_BASE = 2 ** 32 - 1;
+
+/** What the writes of a transaction may reply beyond its bound, so that its reads do not cause one to be refused. */
+const WRITE_RESERVE_BYTES = 32 * 1024 * 1024;
+
+/** With more arguments, a write that reads streams may name so many that its reply needs a bound. */
+const FEW_ARGUMENTS = 16;
 
 /** A run of a handler, as needed to repeat it. */
 interface Attempt {
@@ -123,6 +134,24 @@ export class Invoker {
     this.#transactionBase = this.#services.core.x.outputWritten() >>> 0;
   }
 
+  /** The length of the output from which the command's reply counts towards its bound. */
+  #baseOf({ context }: Call): number {
+    return context.kind === "transaction" ? this.#transactionBase : NO_BASE;
+  }
+
+  /** Bounds the reply that begins, and returns its start for `outputUnbound`. */
+  boundReply(call: Call): number {
+    return call.x.outputBound(this.#baseOf(call));
+  }
+
+  /** Whether a write's reply needs a bound. Otherwise it has one value at most, or those that fit in its transaction. */
+  #mayOverflow(call: Call, entry: CommandEntry, spentBytes: number): boolean {
+    const isLarge = spentBytes > REPLY_ROOM_BYTES_MIN + WRITE_RESERVE_BYTES ||
+      call.argc > FEW_ARGUMENTS && entry.traits.spanning === "stream read";
+    return isLarge && this.#isRepeatable[entry.id] !== 0 && !call.isReplay &&
+      intactReplyStart(call) !== undefined;
+  }
+
   /**
    * Runs the handler and records what it propagates.
    *
@@ -149,20 +178,25 @@ export class Invoker {
       ? x.outputSelected()
       : 0;
     if (entry.traits.runsQueue) this.beginTransaction();
-    const base = call.context.kind === "transaction"
-      ? this.#transactionBase
-      : NO_BASE;
+    const base = this.#baseOf(call);
     const mark = output === 0
       ? 0
       : isBounded
       ? x.outputBound(base)
       : x.outputWritten();
-    let failure = backing !== HEAP || mayFail && call.client.isScript
-      ? this.#runRecoverably(call, entry, handler, backing)
-      : this.#run(call, entry, handler);
+    const isBoundedWrite = !isBounded && output !== 0 &&
+      (entry.flagBits & WRITE) !== 0 &&
+      this.#mayOverflow(call, entry, (mark >>> 0) - base);
+    if (isBoundedWrite) {
+      x.outputBound(Math.min(base + WRITE_RESERVE_BYTES, NO_BASE));
+    }
+    let failure =
+      backing !== HEAP || isBoundedWrite || mayFail && call.client.isScript
+        ? this.#runRecoverably(call, entry, handler, backing, isBoundedWrite)
+        : this.#run(call, entry, handler);
     // Closing a client frees its output.
     if (
-      isBounded && !call.client.isClosed &&
+      (isBounded || isBoundedWrite) && !call.client.isClosed &&
       x.outputUnbound(output, mark) !== 0 && failure === undefined
     ) {
       const isSpent = x.outputIsSpent(Math.max(0, (mark >>> 0) - base)) !== 0;
@@ -227,12 +261,13 @@ export class Invoker {
     }
   }
 
-  /** `#run` where a command can fail halfway: with keys outside the heap, or within a script. */
+  /** `#run` where a command can fail halfway: with keys outside the heap, within a script, or by its reply. */
   #runRecoverably(
     call: Call,
     entry: CommandEntry,
     handler: Handler,
     backing: number,
+    isBoundedWrite: boolean,
   ): Error | undefined {
     const { x, client, core } = call;
     const dirty = x.dirtyCount();
@@ -243,7 +278,7 @@ export class Invoker {
     const onlyDeletes = backing === TIER && holdsOneKey &&
       (entry.flagBits & DENYOOM) === 0;
     const hasSavepoint = isWrite &&
-      (isLogged ||
+      (isLogged || isBoundedWrite ||
         backing !== HEAP && hasKeys(entry) && !onlyDeletes &&
           this.#hasPagedValues());
     const isRepeatable = this.#isRepeatable[entry.id] !== 0;
@@ -262,6 +297,9 @@ export class Invoker {
       failure = new Error(errors.TOO_MANY_COLD_KEYS);
     }
     if (mayAbandon) core.isAbandonable = undefined;
+    if (isBoundedWrite && intactReplyStart(call) === undefined) {
+      failure ??= new Error(errors.REPLY_TOO_LARGE);
+    }
     if (replyStart !== undefined && x.outputRecover(replyStart) !== 0) {
       failure ??= new OutOfMemory();
     }
