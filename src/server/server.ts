@@ -11,7 +11,7 @@ import type {
   Random,
   ReleasePages,
 } from "../base/interfaces.ts";
-import { JSON_HEAP_SHARE, OUTPUT_STALL_BYTES } from "../base/limits.ts";
+import { JSON_HEAP_SHARE } from "../base/limits.ts";
 import type { Client } from "../framework/client.ts";
 import type {
   DebugSwitches,
@@ -273,7 +273,7 @@ export class Server implements Services, ServerFigures {
     this.bufferRoom = new BufferRoom(
       this,
       this.clientEviction,
-      ({ id }) => this.clients.connections.get(id),
+      () => this.clients.connections,
     );
     this.access = new Access(this);
     this.renamed = new RenamedCommands(core, table, this.access);
@@ -433,7 +433,7 @@ export class Server implements Services, ServerFigures {
     const limit = capacity.checkedLimit(maxmemory);
     const coreMax = limit === Infinity ? 0 : Math.max(1, limit - outsideBytes);
     this.core.x.laneLimits(
-      bytes + OUTPUT_STALL_BYTES,
+      bytes + this.bufferRoom.turnBytes,
       this.engine.memoryMax ?? coreMax,
     );
   }

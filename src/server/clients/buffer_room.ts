@@ -2,47 +2,76 @@
  * The room for long queries and replies under `maxmemory`. No key is evicted for temporary
  * memory (asm/base/temporary.ts), so while it is short, whoever wants more waits in a queue.
  *
- * Clients that never read, or never finish a query, could keep the room for ever. Therefore
- * one client at a time may exceed it. The next one follows as soon as that client has given
- * its buffer back, or after `OVERDRAFT_MS`. A write stall extends that, since it would
- * otherwise let one more query in every second.
+ * One client at a time, the debtor, may exceed the room, so the queue always moves. The next
+ * one follows when that client has given its buffers back. Clients that keep the room without
+ * making progress are disconnected (stalled_clients.ts).
  *
  * Long commands that have been forwarded take room until they are answered. The proxy clients
  * of other nodes do not wait for those, or two nodes would wait for each other.
  */
 
+import { OUTPUT_STALL_BYTES } from "../../base/limits.ts";
 import { LONG_BUFFER_BYTES } from "../../core/mod.ts";
 import type { Client, ForwardedCommands } from "../../framework/client.ts";
-import type { CommandEntry } from "../../framework/entries.ts";
+import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import { hasKeys } from "../../framework/key_positions.ts";
 import type { Services } from "../../framework/services.ts";
 import type { Obstacle, Wait } from "../../framework/wait.ts";
 import type { AdmissionRule } from "../execution/admission_rule.ts";
-import { mayHaveKeys, someKey } from "../execution/queued_commands.ts";
+import {
+  mayHaveKeys,
+  someCommand,
+  someKey,
+} from "../execution/queued_commands.ts";
 import type { ClientEviction } from "./client_eviction.ts";
+import { type Holder, StallWatch, UnreadMessages } from "./stalled_clients.ts";
 
-/** The time for which a client that exceeds the room keeps the next one waiting. */
+/** The time for which a debtor that waits for another node keeps the next one waiting. */
 export const OVERDRAFT_MS = 1000;
+/** While the room is short, so many bytes of replies end a turn. A connection keeps a block of that size anyway. */
+const SHORT_TURN_BYTES = 8 * 1024;
 
 /** A connection, as the room sees it. */
-export interface RoomUser {
+export interface RoomUser extends Holder {
   /** Whether it has a long query or reply of its own, or a command that is yet to run. */
   readonly holdsRoom: boolean;
-  readonly client: Client;
+}
+
+/** The connections by their clients' IDs. A client without a socket has none, and never waits. */
+export interface RoomUsers {
+  get(id: number): RoomUser | undefined;
+  values(): Iterable<RoomUser>;
+}
+
+/** Whether a reply can be much longer than the values of the keys that the command names. */
+function mayOutgrowKeys({ flagBits, spec, traits }: CommandEntry): boolean {
+  return traits.script !== undefined || traits.drawsElements ||
+    traits.followsPatterns ||
+    (flagBits & (FLAG_BITS.readonly | FLAG_BITS.fast)) === FLAG_BITS.readonly &&
+      !hasKeys(spec);
 }
 
 /** Decides who may take more temporary memory, and queues the others. */
 export class BufferRoom {
-  /** A command waits if it names large values, and has had a long reply since memory became tight. */
+  /** A command waits if it has had a long reply since memory became tight, and may have another. */
   readonly rule: AdmissionRule = {
     name: "room for a long reply",
     phase: "reads",
     isInForce: () => this.#isWatching,
-    concerns: mayHaveKeys,
+    concerns: (entry) => mayHaveKeys(entry) || mayOutgrowKeys(entry),
     load: (client, entry) => this.#obstacleFor(client, entry),
   };
+  /** The bytes of replies that end a client's turn. */
+  turnBytes: number = OUTPUT_STALL_BYTES;
+  readonly unreadMessages: UnreadMessages = new UnreadMessages(
+    () => this.bytesMax,
+    (client) =>
+      this.#clientEviction.evict(client, "is far behind with its messages"),
+  );
   readonly #services: Services;
   readonly #clientEviction: ClientEviction;
-  readonly #userOf: (client: Client) => RoomUser | undefined;
+  readonly #users: () => RoomUsers;
+  readonly #stalls = new StallWatch<RoomUser>();
   /** What each waiting user does when it is its turn, in the order of arrival. */
   readonly #waiting = new Map<RoomUser, () => void>();
   /** The IDs of the commands that have had a long reply. */
@@ -57,15 +86,14 @@ export class BufferRoom {
   /** The user whose turn it is, until it has asked again. */
   #called: RoomUser | undefined = undefined;
 
-  /** @param userOf undefined for a client without a socket, which never waits */
   constructor(
     services: Services,
     clientEviction: ClientEviction,
-    userOf: (client: Client) => RoomUser | undefined,
+    users: () => RoomUsers,
   ) {
     this.#services = services;
     this.#clientEviction = clientEviction;
-    this.#userOf = userOf;
+    this.#users = users;
   }
 
   /** The temporary memory from which clients wait. */
@@ -78,6 +106,13 @@ export class BufferRoom {
 
   get isShort(): boolean {
     return this.#services.transient.usedBytes >= this.bytesMax;
+  }
+
+  /** Whether the room is exceeded by as much again as a full server has. */
+  get #isOverdrawn(): boolean {
+    const { keyspace, transient } = this.#services;
+    return transient.usedBytes >=
+      this.bytesMax + keyspace.capacity.bufferRoomBytes;
   }
 
   #isShortFor({ client }: RoomUser): boolean {
@@ -126,19 +161,14 @@ export class BufferRoom {
   #lendTo(user: RoomUser): boolean {
     const nowMs = this.#services.clock.monotonicMs();
     const debtor = this.#debtor;
+    // Two nodes whose debtors wait for each other would do so for ever.
     const isTaken = debtor?.holdsRoom === true &&
-      (nowMs - this.#debtorSinceMs < OVERDRAFT_MS || this.#isStalled(debtor));
+      (nowMs - this.#debtorSinceMs < OVERDRAFT_MS || debtor.stuckBytes > 0 ||
+        debtor.client.forwarded?.isBusy !== true);
     if (isTaken) return false;
     this.#debtor = user;
     this.#debtorSinceMs = nowMs;
     return true;
-  }
-
-  /** Whether the user's command waits for the storage engine. */
-  #isStalled(user: RoomUser): boolean {
-    const { wait } = user.client;
-    return wait?.state === "postponed" && wait.reason === "memory" &&
-      !this.isWaiting(user);
   }
 
   /** Calls `proceed` between turns, within which `admits` is true once. */
@@ -154,6 +184,7 @@ export class BufferRoom {
   /** To be called when a connection closes. */
   remove(user: RoomUser): void {
     this.#waiting.delete(user);
+    this.unreadMessages.remove(user.client);
     if (user === this.#debtor) this.#debtor = undefined;
     this.wake();
   }
@@ -184,19 +215,50 @@ export class BufferRoom {
     }
   };
 
-  /** A command has ended its client's turn by the length of the replies. */
+  /** Replies have ended a client's turn by their length. `id` is the last command's, or negative if a kernel has run that. */
   noteLongReply(id: number): void {
     if (!this.#isTight) return;
-    this.#longRepliers.add(id);
+    if (id >= 0) this.#longRepliers.add(id);
     this.#watch(true);
+    this.#limitTurns();
   }
 
-  /** Notices what no event reports: the end of an overdraft, and memory that others have freed. */
+  /** Notices what no event reports: stalled clients, and memory that others have freed. */
   cron(): void {
     this.wake();
-    if (this.#waiting.size > 0 || this.#isTight) return;
+    this.#limitTurns();
+    if (this.#waiting.size > 0 || this.#isTight) return this.#evictStalled();
+    this.#stalls.forget();
     this.#longRepliers.clear();
     this.#watch(false);
+  }
+
+  #limitTurns(): void {
+    const bytes = this.isShort ? SHORT_TURN_BYTES : OUTPUT_STALL_BYTES;
+    if (bytes === this.turnBytes) return;
+    this.turnBytes = bytes;
+    this.#services.limitLane(0);
+  }
+
+  /** Closes stalled clients while others wait for their room, or while they exceed it without the largest. */
+  #evictStalled(): void {
+    const nowMs = this.#services.clock.monotonicMs();
+    const stalled = this.#stalls.look(this.#users().values(), nowMs);
+    let bytes = stalled.slice(1).reduce((sum, one) => sum + one.stuckBytes, 0);
+    // A client that waits for room may be unable to read until it has sent its pipeline.
+    const isQueueStuck = stalled.some((user) => user === this.#debtor);
+    for (const user of stalled) {
+      const isWaiting = this.isWaiting(user);
+      const isInTheWay = this.isShort && this.#waiting.size > 0;
+      if (!isInTheWay && bytes <= this.bytesMax) return;
+      if (isWaiting && !isQueueStuck) continue;
+      if (user.client.isNoEvict && user !== this.#debtor) continue;
+      bytes -= user.stuckBytes;
+      this.#clientEviction.evict(
+        user.client,
+        "has stalled while memory is short",
+      );
+    }
   }
 
   #watch(isWatching: boolean): void {
@@ -207,8 +269,15 @@ export class BufferRoom {
 
   #obstacleFor(client: Client, entry: CommandEntry): Obstacle | undefined {
     if (!this.#longRepliers.has(entry.id) || !this.isShort) return undefined;
-    const user = this.#userOf(client);
-    if (user === undefined || !this.#namesMuch(client, entry)) return undefined;
+    const user = this.#users().get(client.id);
+    if (user === undefined || !this.#mayReplyMuch(client, entry)) {
+      return undefined;
+    }
+    if (user === this.#debtor && user !== this.#called) {
+      // It cannot give its query back before the command has run.
+      if (user.holdsRoom) return undefined;
+      this.#debtor = undefined;
+    }
     if (this.admits(user)) return undefined;
     return {
       add: () => {
@@ -222,9 +291,12 @@ export class BufferRoom {
     };
   }
 
-  /** Whether the values of the command's keys are long together. */
-  #namesMuch(client: Client, entry: CommandEntry): boolean {
+  /** Whether the values of the command's keys are long together. Others get the benefit of the doubt for longer. */
+  #mayReplyMuch(client: Client, entry: CommandEntry): boolean {
     const { core } = this.#services;
+    if (this.#isOverdrawn && someCommand(core, client, entry, mayOutgrowKeys)) {
+      return true;
+    }
     let bytes = 0;
     return someKey(core, client, entry, (db, key, length) => {
       bytes += core.tryRead(() => core.x.keyWeight(db, key, length)) ?? 0;

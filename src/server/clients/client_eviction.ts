@@ -127,7 +127,7 @@ export class ClientEviction {
     if (this.#limit === 0) return;
     for (let at = CLASSES - 1; this.#total >= this.#limit && at >= 0; at--) {
       for (const client of this.#classes[at]) {
-        this.#evict(client);
+        this.evict(client, "is among the largest beyond maxmemory-clients");
         if (this.#total < this.#limit) break;
       }
     }
@@ -140,14 +140,16 @@ export class ClientEviction {
     }
   }
 
-  #evict(client: Client): void {
+  /** Closes a client for the memory that it holds. */
+  evict(client: Client, reason: string): void {
     const { log, stats, turns: { nowMs } } = this.#services;
     log.clients.notice(
       `Evicting client: ${
         clientInfoLine(client, nowMs, client.port.argumentBytes())
-      }`,
+      } (it ${reason})`,
     );
     stats.evictedClients++;
+    if (client.origin !== undefined) client.origin.isBeyondLimit = true;
     client.port.close();
   }
 }

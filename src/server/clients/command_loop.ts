@@ -10,6 +10,7 @@ import * as errors from "../../framework/errors.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   ENDED_CLIENT_SECONDS_MAX,
+  QUERY_BYTES_MIN,
   READ_BYTES_MAX,
   SHORT_TURN_BYTES_MAX,
 } from "../../base/limits.ts";
@@ -115,35 +116,47 @@ export class CommandLoop implements InputTaker {
   // --------------------------------------------------------------- reading
 
   wantsBytes(): boolean {
-    return (!this.#isHeldUp() || this.#listens()) && this.#mayGrow();
+    if (!this.#isHeldUp()) return this.#mayGrow();
+    if (!this.#listens()) return false;
+    const mustAsk = this.#isPilingUp && this.#parts.bufferRoom.isShort;
+    return mustAsk ? this.#askForRoom() : this.#mayGrow();
   }
 
-  /** Whether it is receiving a long query, or has a command that is yet to run. */
+  /** Whether it is receiving a long query, or many commands that cannot run yet. */
   get hasLongQuery(): boolean {
-    return this.#query.admittedBytes > LONG_BUFFER_BYTES ||
-      this.#postponed !== undefined;
+    return this.#query.admittedBytes > LONG_BUFFER_BYTES || this.#isPilingUp;
+  }
+
+  get hasPostponed(): boolean {
+    return this.#postponed !== undefined;
+  }
+
+  get #isPilingUp(): boolean {
+    return this.#sender.isStalled && this.#query.length >= QUERY_BYTES_MIN;
   }
 
   /** Whether the query may become longer. A long one asks for room whenever it has doubled. */
   #mayGrow(): boolean {
-    const { admittedBytes, length, needed } = this.#query;
-    return length <= admittedBytes && needed <= admittedBytes ||
-      this.#askForRoom();
-  }
-
-  #askForRoom(): boolean {
-    const { bufferRoom } = this.#parts;
     const query = this.#query;
-    const user = this.#connection;
-    if (bufferRoom.isWaiting(user)) return false;
-    const isFinishing = this.hasLongQuery && bufferRoom.isDebtor(user);
-    if (!isFinishing && !bufferRoom.admits(user)) {
-      bufferRoom.wait(user, () => this.#mayGrow() && this.#input.read());
-      return false;
-    }
-    query.admittedBytes = 2 * Math.max(query.length, query.needed);
+    const { admittedBytes, length, needed } = query;
+    if (length <= admittedBytes && needed <= admittedBytes) return true;
+    if (!this.#askForRoom()) return false;
+    query.admittedBytes = 2 * Math.max(length, needed);
     query.reserve();
     return true;
+  }
+
+  /** The debtor may finish a command of any length, but pile up commands only within the budget. */
+  #askForRoom(): boolean {
+    const { bufferRoom, transient } = this.#parts;
+    const user = this.#connection;
+    const isFinishing = bufferRoom.isDebtor(user) && user.holdsRoom &&
+      (!this.#isHeldUp() || this.#query.length < transient.bytesMax);
+    if (isFinishing) return true;
+    if (bufferRoom.isWaiting(user)) return false;
+    if (bufferRoom.admits(user)) return true;
+    bufferRoom.wait(user, () => this.#mayGrow() && this.#input.read());
+    return false;
   }
 
   freeSpace(): Uint8Array | undefined {
@@ -400,7 +413,7 @@ export class CommandLoop implements InputTaker {
       }
       if (this.#isHeldUp()) return;
       if (this.#sender.stallIfFull(next === OUTPUT_FULL)) {
-        if (next >= 0) parts.bufferRoom.noteLongReply(next);
+        parts.bufferRoom.noteLongReply(next);
         return;
       }
       if (

@@ -19,6 +19,9 @@ import { CommandLoop } from "./command_loop.ts";
 import type { ConnectionParts, Owner } from "./connection_parts.ts";
 import { ReplySender, type SendingConnection } from "./reply_sender.ts";
 
+/** Smaller buffers are not transient memory, but part of the cost of a connection. */
+const STUCK_BYTES_MIN = 64 * 1024;
+
 /** A client's socket and buffers. */
 export class Connection implements ClientPort, SendingConnection, RoomUser {
   readonly client: Client;
@@ -115,8 +118,23 @@ export class Connection implements ClientPort, SendingConnection, RoomUser {
   }
 
   get holdsRoom(): boolean {
-    return this.#loop.hasLongQuery || this.#sender.hasLongReply ||
+    return this.#loop.hasLongQuery || this.#loop.hasPostponed ||
+      this.#sender.hasLongReply ||
       (this.client.forwarded?.copiedBytes ?? 0) >= LONG_BUFFER_BYTES;
+  }
+
+  get stuckBytes(): number {
+    const { client } = this;
+    if (client.isReplica || this.#sender.isDelayed) return 0;
+    const unread = this.outputBytes();
+    const waitsForServer = client.forwarded?.isBusy === true ||
+      client.wait !== undefined && client.wait.state !== "blocked";
+    if (unread === 0 && waitsForServer) return 0;
+    const bytes = unread + this.#loop.inputBytes();
+    const isKept = unread > 0
+      ? bytes >= STUCK_BYTES_MIN || this.holdsRoom
+      : this.#loop.hasLongQuery;
+    return isKept ? bytes : 0;
   }
 
   memoryBytes(): number {

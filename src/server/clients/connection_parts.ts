@@ -4,6 +4,7 @@ import type { BufferPool } from "../../base/buffer_pool.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import type { Background } from "../../framework/chore.ts";
 import type { Client } from "../../framework/client.ts";
+import type { TransientMemory } from "../../framework/transient_memory.ts";
 import type { Config, OutputBufferLimit } from "../../config/mod.ts";
 import type { Core } from "../../core/mod.ts";
 import type { ServerStats } from "../../monitoring/stats/stats.ts";
@@ -26,6 +27,7 @@ export interface ConnectionParts {
   readonly core: Core;
   readonly config: Config;
   readonly stats: ServerStats;
+  readonly transient: TransientMemory;
   readonly arrivals: Arrivals;
   readonly backlog: Backlog;
   readonly bufferRoom: BufferRoom;

@@ -10,7 +10,10 @@
 
 import { PUSH_CHECK_BYTES } from "../../base/limits.ts";
 import type { Client } from "../../framework/client.ts";
-import { type Core, LONG_BUFFER_BYTES } from "../../core/mod.ts";
+import type { Core } from "../../core/mod.ts";
+
+/** The receivers of a longer message share one copy of it. */
+const SHARED_BYTES_MIN = 64 * 1024;
 
 /** The connection that the messages go to. */
 export interface PushTarget {
@@ -56,7 +59,7 @@ export class Pushes {
     if (client.isClosing || client.isClosed || this.#isFlooded) return;
     const target = this.#target;
     if (
-      length < LONG_BUFFER_BYTES || this.#isReplying ||
+      length < SHARED_BYTES_MIN || this.#isReplying ||
       !target.addShared(ptr, length)
     ) {
       const output = this.#isReplying ? this.#lateOutput() : target.output;

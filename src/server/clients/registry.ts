@@ -88,6 +88,7 @@ export class Registry implements ClientRegistry {
       core,
       config,
       stats: services.stats,
+      transient: services.transient,
       arrivals: new Arrivals(core, turns),
       backlog: new Backlog(() =>
         bufferRoom.isAmple && core.x.memoryUsed() < capacity.effectiveLimit(0)

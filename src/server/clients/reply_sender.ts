@@ -9,7 +9,6 @@
 
 import type { Stream } from "../../base/interfaces.ts";
 import {
-  OUTPUT_STALL_BYTES,
   QUERY_IDLE_SECONDS,
   SEND_DIRECT_BYTES_MAX,
 } from "../../base/limits.ts";
@@ -213,6 +212,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       return;
     }
     if (this.#messageBytes !== 0) return this.#sendMessage();
+    this.#parts.bufferRoom.unreadMessages.remove(this.client);
     const block = x.outputSend(this.output);
     if (block === SEND_FAILED) {
       if (x.outputFlags(this.output) === OUTPUT_OVER_LIMIT) {
@@ -239,9 +239,14 @@ export class ReplySender implements HeldConnection, PushTarget {
     const start = x.outputTakenStart() >>> 0;
     const length = x.outputTakenLength() >>> 0;
     if (length < LONG_BUFFER_BYTES) this.#begin(block, start, length);
-    else {this.#beginShared(
-        this.#parts.sharedReplies.share(block, start, length),
-      );}
+    else this.#beginLong(block, start, length);
+  }
+
+  #beginLong(block: number, start: number, length: number): void {
+    const { bufferRoom, sharedReplies } = this.#parts;
+    // The reply of a command that has waited has ended no turn.
+    bufferRoom.noteLongReply(this.client.lastCommand?.id ?? -1);
+    this.#beginShared(sharedReplies.share(block, start, length));
   }
 
   #sendMessage(): void {
@@ -417,17 +422,30 @@ export class ReplySender implements HeldConnection, PushTarget {
     const isShort = this.pushes.noteSent() <= REPLY_BUFFER_BYTES &&
       this.#sending === 0 && !this.#isHeld;
     if (!this.client.isClosed && (isShort || this.checkOutputLimit())) {
-      this.flush();
+      if (this.#sending !== 0) this.#noteUnread();
+      if (!this.client.isClosed) this.flush();
       this.#parts.clientEviction.afterTurn(this.client);
     }
     return isShort;
+  }
+
+  /** Reports the messages that wait behind a send. A shared one counts in equal parts for its readers. */
+  #noteUnread(): void {
+    let bytes = this.#core.x.outputLength(this.output) >>> 0;
+    for (const { length, users } of this.#messages ?? []) {
+      bytes += length / users;
+    }
+    if (bytes < LONG_BUFFER_BYTES) return;
+    this.#parts.bufferRoom.unreadMessages.note(this.client, Math.ceil(bytes));
   }
 
   /** Stalls the client's commands if this turn has written much; true if the turn is to end. */
   stallIfFull(isOutputFull: boolean): boolean {
     const written = (this.#core.x.outputLength(this.output) >>> 0) -
       this.#aheadBytes;
-    if (!isOutputFull && written <= OUTPUT_STALL_BYTES) return false;
+    if (!isOutputFull && written <= this.#parts.bufferRoom.turnBytes) {
+      return false;
+    }
     this.#isStalled = this.checkOutputLimit();
     return true;
   }
@@ -451,8 +469,9 @@ export class ReplySender implements HeldConnection, PushTarget {
 
   /** Whether more may be executed; a hard limit closes the client in time. */
   #mayRunAhead(): boolean {
-    const { backlog } = this.#parts;
-    return this.#owner.outputLimit(this.client).hardBytes !== 0 ||
+    const { backlog, bufferRoom } = this.#parts;
+    const hasLimit = this.#owner.outputLimit(this.client).hardBytes !== 0;
+    return hasLimit && !bufferRoom.isShort ||
       backlog.admits(this, this.outputBytes());
   }
 

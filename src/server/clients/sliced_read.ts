@@ -2,6 +2,7 @@
 
 import { ClientError } from "../../base/client_error.ts";
 import { runSlice, type Work } from "../../base/work.ts";
+import { LONG_BUFFER_BYTES } from "../../core/mod.ts";
 import { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { writeLongReply } from "../../framework/long_reply.ts";
@@ -75,7 +76,18 @@ class SlicedRead implements SlicedWork {
       x.outputSelect(selected);
       x.replySetProtocol(protocol);
     }
-    return isTooLarge ? failure(errors.REPLY_TOO_LARGE) : ending;
+    return isTooLarge || this.#isCrowdedOut()
+      ? failure(errors.REPLY_TOO_LARGE)
+      : ending;
+  }
+
+  /** Whether the reply has become long while others have overdrawn the budget. Reads that began together cannot wait for each other. */
+  #isCrowdedOut(): boolean {
+    const { services: { transient }, x } = this.#call;
+    if (x.outputLength(this.#output) >>> 0 < LONG_BUFFER_BYTES) return false;
+    const ownBytes = x.outputCapacity(this.#output) >>> 0;
+    return transient.usedBytes - ownBytes >=
+      transient.sharedBytesMax + transient.bytesMax;
   }
 
   resume(): Ending | undefined {

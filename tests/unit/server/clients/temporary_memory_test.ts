@@ -6,7 +6,7 @@ import { toBytes } from "../../../../src/base/byte_string.ts";
 import { Feed } from "../../../../src/effects/mod.ts";
 import { WaitQueue } from "../../../../src/framework/wait.ts";
 import { BUFFER_ROOM_BYTES } from "../../../../src/keyspace/capacity.ts";
-import { OVERDRAFT_MS } from "../../../../src/server/clients/buffer_room.ts";
+import { STALL_MS } from "../../../../src/server/clients/stalled_clients.ts";
 import { type TestClient, TestServer } from "../../commands/server_harness.ts";
 
 const MIB = 2 ** 20;
@@ -70,6 +70,15 @@ async function read(client: TestClient, bytes: number): Promise<string> {
     text += await client.receive();
   }
   return text;
+}
+
+/** Lets time pass with a cron that runs every second. */
+async function pass(test: TestServer, ms: number, each = () => {}) {
+  for (let passed = 0; passed <= ms; passed += 1000) {
+    test.cron();
+    each();
+    await test.elapse(1000);
+  }
 }
 
 function waitingCount({ server }: TestServer): number {
@@ -154,19 +163,20 @@ Deno.test("a reply of many small values waits for room", async () => {
   await cache.assertUnharmed();
 });
 
-Deno.test("clients that never read delay another long reply, but do not block it", async () => {
-  const { test, assertUnharmed } = await startCache("allkeys-lru");
-  await sendStuck(test, 16, (from) => `GETRANGE big ${from} -1`);
-  const ahead = waitingCount(test);
-  assert(ahead > 0);
+Deno.test("clients that never read are disconnected when others need their room", async () => {
+  const { test, x, assertUnharmed } = await startCache("allkeys-lru");
+  const stuck = await sendStuck(test, 20, (from) => `GETRANGE big ${from} -1`);
   const reader = test.connect();
   assert.equal(await reader.send("GETRANGE big 100 -1"), "");
-  for (let turn = 0; turn <= ahead; turn++) {
-    assert.equal(waitingCount(test), ahead + 1 - turn);
-    await test.elapse(OVERDRAFT_MS);
-    test.cron();
-    await test.elapse(0);
-  }
+  await pass(test, STALL_MS - 2000);
+  assert(!stuck.some(({ isClosed }) => isClosed));
+  await pass(test, 3 * STALL_MS, () => {
+    assert(x.memoryTemporary() < BUFFER_ROOM_BYTES + 3 * VALUE.length);
+  });
+  assert.equal(waitingCount(test), 0);
+  const closed = stuck.filter(({ isClosed }) => isClosed).length;
+  assert(closed > 0 && closed < 12, `${closed}`);
+  assert.equal(test.server.stats.evictedClients, closed);
   const expected = bulk(VALUE.slice(100));
   assert(await read(reader, expected.length) === expected);
   // Its own overdraft ends with its reply, so the next ones follow at once.
@@ -324,17 +334,81 @@ Deno.test("a write stall lets no further queries exceed the room", async () => {
   const waiting = waitingCount(test);
   assert(waiting > 0);
   const stalled = new WaitQueue("memory");
-  stalled.add(
-    [...clients.connections.values()]
-      .find((one) => bufferRoom.isDebtor(one))!.client,
-  );
-  const waitingAfterOverdraft = async () => {
-    await test.elapse(OVERDRAFT_MS);
-    test.cron();
-    await test.elapse(0);
-    return waitingCount(test);
-  };
-  assert.equal(await waitingAfterOverdraft(), waiting);
-  stalled.resumeAll();
-  assert.equal(await waitingAfterOverdraft(), waiting - 1);
+  const debtor = [...clients.connections.values()]
+    .find((one) => bufferRoom.isDebtor(one))!.client;
+  stalled.add(debtor);
+  await pass(test, STALL_MS - 2000);
+  assert.equal(waitingCount(test), waiting);
+  // The others that have stopped sending make room, but it waits for the server.
+  await pass(test, 4 * STALL_MS);
+  assert.equal(waitingCount(test), 0);
+  assert(!debtor.isClosed);
 });
+
+Deno.test("slow readers that make progress stay connected", async () => {
+  const { test } = await startCache("allkeys-lru");
+  const readers = await sendStuck(
+    test,
+    16,
+    (from) => `GETRANGE big ${from} -1`,
+  );
+  await pass(test, 3 * STALL_MS, () => {
+    for (const { stream } of readers) {
+      stream.unstick();
+      stream.isStuck = true;
+    }
+  });
+  assert(waitingCount(test) > 0);
+  assert.equal(test.server.stats.evictedClients, 0);
+});
+
+Deno.test("one stalled reader of a value beyond the budget stays connected", async () => {
+  const { test } = await startCache("allkeys-lru");
+  const [reader] = await sendStuck(test, 1, () => `MGET${" big".repeat(14)}`);
+  assert(test.server.bufferRoom.isShort);
+  await pass(test, 2 * STALL_MS);
+  assert(!reader.isClosed);
+});
+
+Deno.test("replies that the keys of a command do not predict wait for room", async () => {
+  const { test, x } = await startCache("allkeys-lru");
+  const script = "return(redis.call('GETRANGE','big',ARGV[1],-1))";
+  await sendStuck(test, 40, (from) => `EVAL ${script} 0 ${from}`);
+  assert(x.memoryTemporary() < 2 * BUFFER_ROOM_BYTES + 4 * VALUE.length);
+});
+
+Deno.test("pipelines that are not read hold little each while the room is short", async () => {
+  const { test, x } = await startCache(
+    "allkeys-lru",
+    `SET s ${"v".repeat(1000)}`,
+  );
+  await sendStuck(test, 13, (from) => `GETRANGE big ${from} -1`);
+  const before = x.memoryUsed();
+  const clients = Array.from({ length: 10 }, () => test.connect());
+  for (const client of clients) {
+    client.stream.isStuck = true;
+    await client.sendRaw(`*2\r\n${bulk("GET")}${bulk("s")}`.repeat(20_000));
+  }
+  assert(x.memoryUsed() - before < clients.length * 200_000);
+});
+
+for (
+  const [command, write] of [
+    ["SUBSCRIBE news", "PUBLISH news"],
+    ["MONITOR", "EXISTS"],
+  ]
+) {
+  Deno.test(`the unread messages of ${command} are bounded together`, async () => {
+    const { test, admin, x } = await startCache("allkeys-lru");
+    const clients = await sendStuck(test, 10, () => command);
+    const live = test.connect();
+    await live.send(command);
+    for (let count = 0; count < 200; count++) {
+      await admin.send(`${write} ${VALUE.slice(0, 50_000)}`);
+      assert((await live.receive()).length > 50_000);
+    }
+    const open = clients.filter(({ isClosed }) => !isClosed).length;
+    assert(open >= 4 && open <= 5, `${open}`);
+    assert(x.memoryTemporary() < 2 * BUFFER_ROOM_BYTES);
+  });
+}
