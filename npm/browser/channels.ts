@@ -5,6 +5,7 @@
 
 import type { Stream } from "../../src/base/interfaces.ts";
 import { Queue } from "../../src/base/queue.ts";
+import { PROTOCOL } from "../../src/sharing/transport/wire.ts";
 
 /** The last messages of an end may arrive after the news of its lock. */
 const STRAGGLER_MS = 20;
@@ -93,16 +94,16 @@ function endingWith(stream: PortStream, lock: string): PortStream {
   return stream;
 }
 
-/** Release 0.5 finds owners by this prefix too. Its own addresses lack the suffix. */
+/** The addresses of all protocols have this prefix, so that their owners are found. */
 const prefixOf = (name: string): string => `aikv-owner 1 ${name} `;
-const SUFFIX = " 2";
+const SUFFIX = ` ${PROTOCOL}`;
 const memberLockOf = (name: string): string => `aikv-member ${name}`;
 
 /** Whoever has it may use the files of a directory. */
 export const dataLockOf = (name: string): string => `aikv ${name}`;
 
-export function isOfFirstProtocol(address: string): boolean {
-  return !address.endsWith(SUFFIX);
+export function isOfThisProtocol(address: string): boolean {
+  return address.endsWith(SUFFIX);
 }
 
 /** Counts as a member of a directory's database until the signal aborts. */

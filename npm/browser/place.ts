@@ -1,9 +1,8 @@
 /** Where the data of a browser's database are: in a worker of this page, or of another. */
 
 import { within } from "../../src/base/sleep.ts";
-import { failure, failureOf } from "../../src/sharing/errors.ts";
+import { failure, failureOf, otherProtocol } from "../../src/sharing/errors.ts";
 import type { Settings } from "../../src/sharing/settings.ts";
-import { FirstProtocolPort } from "../../src/sharing/transport/first_protocol.ts";
 import { portOn } from "../../src/sharing/transport/port.ts";
 import type { OpenOptions } from "../aikv.d.ts";
 import {
@@ -16,7 +15,7 @@ import {
   connect,
   dataLockOf,
   holdMembership,
-  isOfFirstProtocol,
+  isOfThisProtocol,
   PortStream,
   survey,
   tryLock,
@@ -86,11 +85,9 @@ class BrowserPlace implements Place {
       address: address ?? "members",
       yieldMs: () => Promise.resolve(hasMembers ? YIELD_MS : 0),
       async connect(): Promise<OwnerPort | undefined> {
-        const stream = address ? await connect(address, signal) : undefined;
-        if (stream === undefined) return undefined;
-        return isOfFirstProtocol(address!)
-          ? new FirstProtocolPort(stream, NO_SECRETS)
-          : portOn(stream, NO_SECRETS);
+        if (address === undefined) return undefined;
+        if (!isOfThisProtocol(address)) throw otherProtocol();
+        return portOn(await connect(address, signal), NO_SECRETS);
       },
     };
   }

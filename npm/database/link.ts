@@ -30,7 +30,7 @@ export interface ClientStream {
   doubt(): string | undefined;
 }
 
-/** An owner in this thread needs no relay for a client, and one of protocol 1 takes none. */
+/** An owner in this thread needs no relay for a client. */
 export interface OwnerPort extends Port {
   accept?(stream: Stream): void;
   openClient?(): Promise<ClientStream>;

@@ -6,20 +6,18 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { newFileMode } from "../../src/platform/_file_modes.ts";
-import type { Secrets } from "../../src/sharing/transport/wire.ts";
+import { PROTOCOL, type Secrets } from "../../src/sharing/transport/wire.ts";
 
 const NAME = "aikv.owner";
 const VERSION = 1;
-const PROTOCOL = 2;
 
 export interface OwnerAddress extends Secrets {
   /** A Unix socket, or a named pipe. */
   readonly path: string;
 }
 
-/** Release 0.5 writes neither of these fields, and ignores them. */
 export interface OwnerFile extends OwnerAddress {
-  /** The newest protocol that the owner speaks. */
+  /** The protocol that the owner speaks. */
   readonly protocol?: number;
   /** The sockets of its members (presence.ts). */
   readonly members?: readonly string[];

@@ -1,20 +1,11 @@
 /** Where the data of a database are on Node.js, Deno and Bun: in a directory, or in memory. */
 
 import { availableParallelism, loadavg } from "node:os";
-import { memoryStreams } from "../../src/base/memory_stream.ts";
-import { OWNER_ENDED } from "../../src/sharing/errors.ts";
-import {
-  enterAsClient,
-  FirstProtocolPort,
-} from "../../src/sharing/transport/first_protocol.ts";
+import { otherProtocol } from "../../src/sharing/errors.ts";
 import { portOn } from "../../src/sharing/transport/port.ts";
+import { PROTOCOL } from "../../src/sharing/transport/wire.ts";
 import type { OpenOptions } from "../aikv.d.ts";
-import {
-  type ClientStream,
-  Link,
-  type OwnerPort,
-  type Place,
-} from "../database/link.ts";
+import { Link, type OwnerPort, type Place } from "../database/link.ts";
 import { own } from "../program.ts";
 import { Claim } from "./claim.ts";
 import { connectLocally } from "./local_socket.ts";
@@ -33,20 +24,12 @@ function slowdown(): number {
   }
 }
 
-/** If the owner has just ended, the stream is closed, and its client tries again. */
-async function openFirstClient(file: OwnerFile): Promise<ClientStream> {
-  const stream = await connectLocally(file.path) ?? memoryStreams()[0];
-  const isOpen = stream.isUnix && await enterAsClient(stream, file);
-  if (!isOpen) stream.close();
-  return { stream, doubt: () => OWNER_ENDED };
-}
-
 async function connect(file: OwnerFile): Promise<OwnerPort | undefined> {
   const stream = await connectLocally(file.path);
   if (stream === undefined) return undefined;
-  if (file.protocol !== undefined) return portOn(stream, file);
-  const openClient = (): Promise<ClientStream> => openFirstClient(file);
-  return Object.assign(new FirstProtocolPort(stream, file), { openClient });
+  if (file.protocol === PROTOCOL) return portOn(stream, file);
+  stream.close();
+  throw otherProtocol();
 }
 
 /** @param directory an absolute path */

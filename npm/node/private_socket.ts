@@ -3,7 +3,6 @@
 import { existsSync, lstatSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Stream } from "../../src/base/interfaces.ts";
-import { writeAll } from "../../src/base/write_all.ts";
 import { failure } from "../../src/sharing/errors.ts";
 import { Relay } from "../../src/sharing/relay.ts";
 import type { Link } from "../database/link.ts";
@@ -14,22 +13,7 @@ import {
   newLocalPath,
 } from "./local_socket.ts";
 
-const COPY_BYTES = 64 * 1024;
 const PRIVATE = 0o700;
-
-/** Copies until either stream ends, and then closes both. */
-async function copy(from: Stream, to: Stream): Promise<void> {
-  const bytes = new Uint8Array(COPY_BYTES);
-  try {
-    for (let count; (count = await from.read(bytes)) > 0;) {
-      await writeAll(to, bytes.subarray(0, count));
-    }
-  } catch {
-    // The client sees the end of its connection.
-  }
-  from.close();
-  to.close();
-}
 
 export class PrivateSocket {
   readonly #link: Link;
@@ -81,12 +65,8 @@ export class PrivateSocket {
 
   async #take(stream: Stream): Promise<void> {
     const port = await this.#link.port();
-    if (port.accept !== undefined) return port.accept(stream);
-    if (port.openClient === undefined) {
-      return void new Relay(this.#link.member, stream);
-    }
-    const { stream: owners } = await port.openClient();
-    await Promise.all([copy(stream, owners), copy(owners, stream)]);
+    if (port.accept !== undefined) port.accept(stream);
+    else new Relay(this.#link.member, stream);
   }
 
   async close(): Promise<void> {

@@ -98,15 +98,14 @@ export class Ownership {
     try {
       const server = await guest.unlessEnded(this.#serve(guest, needed()));
       if (guest.ending !== undefined) throw guest.ending;
-      const started = database = new Database(server, guest, owner, {
+      database = new Database(server, guest, owner, {
         closeTimeoutMs: this.#options.closeTimeout || CLOSE_TIMEOUT_MS,
         isSuccessor: this.#isSuccessor,
         hasHeirs: () => this.#holding.hasHeirs?.() ?? owner.hasOthers,
         preload,
       });
-      acceptor.acceptClient = (stream) => started.accept(stream);
-      owner.open(started);
-      return started;
+      owner.open(database);
+      return database;
     } catch (error) {
       const hasExited = guest.ending !== undefined;
       guest.exit(EXIT_ENVIRONMENT);

@@ -1,7 +1,7 @@
 // Several open()s of one directory, and a full disk. AIKV_TEST_ROUNDS is the number of kills.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, readFileSync, statSync } from "node:fs";
+import { cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import process from "node:process";
 import { test } from "node:test";
@@ -140,6 +140,34 @@ test("the workers of node:cluster share a directory", {
 });
 
 test(
+  "a program with another protocol is refused, as owner and as member",
+  LIMIT,
+  async () => {
+    const directory = temporary();
+    const db = await open(directory);
+    await db.set("k", "v");
+    const file = `${directory}/aikv.owner`;
+    const address = JSON.parse(readFileSync(file));
+    let received = "";
+    const socket = connect(address.path).on("data", (data) => received += data);
+    socket.write(`*2\r\n$64\r\n${address.secret}\r\n$7\r\nsession\r\n`);
+    await until(() =>
+      /refused.*AIKV_LOCKED.*another sharing protocol/s.test(received)
+    );
+    socket.destroy();
+    for (const protocol of [undefined, 3]) {
+      writeFileSync(file, JSON.stringify({ ...address, protocol }));
+      await assert.rejects(open(directory), {
+        code: "AIKV_LOCKED",
+        message: /another sharing protocol/,
+      });
+    }
+    assert.equal(await db.get("k"), "v");
+    await db.close();
+  },
+);
+
+test(
   "neither a stranger nor a copy of the directory reaches the owner",
   LIMIT,
   async () => {
@@ -150,7 +178,7 @@ test(
     if (!IS_WINDOWS) assert.equal(statSync(file).mode & 0o007, 0);
     const { path, secret } = JSON.parse(readFileSync(file));
     const hello = (word) =>
-      `*2\r\n$${word.length}\r\n${word}\r\n$6\r\nclient\r\nDEL k\r\n`;
+      `*2\r\n$${word.length}\r\n${word}\r\n$6\r\nmember\r\nDEL k\r\n`;
     for (
       const bytes of [
         ...[

@@ -35,6 +35,13 @@ export function closed(what: "database" | "connection"): Failure {
   return failure("AIKV_CLOSED", `AiKv: the ${what} is closed`);
 }
 
+export function otherProtocol(): Failure {
+  return failure(
+    "AIKV_LOCKED",
+    "AiKv: the database is open in a release with another sharing protocol. Close it there, or use one release everywhere",
+  );
+}
+
 export const OWNER_ENDED = "the owner of the database has ended";
 
 export function outcomeUnknown(reason: string): Failure {

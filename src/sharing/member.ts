@@ -260,7 +260,6 @@ export class Member {
       received: this.#received,
       demands,
       lineage: this.#settings?.lineage ?? "",
-      shared: this.#outstanding.sharedState,
       presence,
     });
   }

@@ -24,8 +24,6 @@ export interface Hello {
   /** The durability that it has asked for. An owner of this lineage has granted it before. */
   readonly demands: OptionTexts;
   readonly lineage: string;
-  /** An owner of protocol 1 needs it at once. */
-  readonly shared: ConnectionState;
   /** By this a newcomer can tell whether the member is alive. Empty if there is no way. */
   readonly presence: string;
 }

@@ -58,10 +58,6 @@ export class Outstanding {
     this.#send = send;
   }
 
-  get sharedState(): ConnectionState {
-    return this.#states.get(SHARED) ?? FIRST_STATE;
-  }
-
   /** Whether a call waits for its reply. */
   get isWaiting(): boolean {
     return this.#pending.size > this.#endlessCount;

@@ -4,13 +4,19 @@ import type { Stream } from "../../base/interfaces.ts";
 import { decode, encode } from "../codec.ts";
 import type { Port } from "../member.ts";
 import type { OwnerMessage } from "../messages.ts";
-import { HELLO_BYTES_MAX, type Secrets, Wire, wordsIn } from "./wire.ts";
+import {
+  GREETING,
+  HELLO_BYTES_MAX,
+  type Secrets,
+  Wire,
+  wordsIn,
+} from "./wire.ts";
 
 /** An owner that cannot prove itself is lost. */
 export function portOn(stream: Stream, { secret, proof }: Secrets): Port {
   const wire = new Wire(stream);
   let isClosed = false;
-  wire.say(secret, "member");
+  wire.say(secret, GREETING);
   return {
     async listen(onMessage, onLost): Promise<void> {
       const greeting = await wire.receive(HELLO_BYTES_MAX);

@@ -8,6 +8,11 @@ import { ReplyScanner } from "../../base/resp/replies.ts";
 import { utf8At, valueOf } from "../../base/resp/values.ts";
 import { writeAll } from "../../base/write_all.ts";
 
+/** The version of the protocol, which an owner publishes with its address. */
+export const PROTOCOL = 2;
+/** Follows a member's secret. Each version has a word of its own, and owners refuse the others. */
+export const GREETING = "member";
+
 /** A stranger can make the other end keep no more. */
 export const HELLO_BYTES_MAX = 64 * 1024;
 
@@ -106,10 +111,5 @@ export class Wire {
       await writeAll(this.stream, bytes).catch(() => {});
     }
     this.#sending = undefined;
-  }
-
-  /** Resolves when all is sent. */
-  async flushed(): Promise<void> {
-    await this.#sending;
   }
 }
