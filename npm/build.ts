@@ -167,7 +167,7 @@ async function shortenLocals(source: string): Promise<string> {
   return code.replaceAll(mark, "#");
 }
 
-/** Makes JavaScript small, and such that the oldest Node.js can read it. */
+/** Makes JavaScript small, in the syntax of the Node.js that `engines` requires. */
 async function lower(source: string, keepsNames: boolean): Promise<string> {
   const { code } = await esbuild.transform(
     keepsNames ? await shortenLocals(source) : source,

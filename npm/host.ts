@@ -13,7 +13,7 @@ import {
 import { packedFiles } from "./program.ts";
 import { newThread } from "./threads.ts";
 
-/** See the top of the file. It does not keep the process alive that has started it. */
+/** The thread or process of a server. It does not keep the process alive that has started it. */
 export interface Host extends MessageEnd {
   /** Resolves when it has ended, however it did. */
   readonly ended: Promise<void>;

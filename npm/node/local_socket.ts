@@ -26,8 +26,7 @@ export const SWEEP_CHECK_MS = 1000;
 const FOLDER_BYTES_MAX = 70;
 
 export function randomHex(bytes: number): string {
-  const random = crypto.getRandomValues(new Uint8Array(bytes));
-  return [...random].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+  return crypto.getRandomValues(new Uint8Array(bytes)).toHex();
 }
 
 /** A path that nobody can guess: of a pipe, or in the temporary directory. */

@@ -30,7 +30,7 @@ interface Element {
   readonly end: number;
 }
 
-/** See the top of the file. A certificate that cannot be read has no names. */
+/** The names in a certificate (DER). A certificate that cannot be read has no names. */
 export function certificateNames(der: Uint8Array): CertificateNames {
   try {
     return new Reader(der).names();

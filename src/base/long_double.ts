@@ -192,11 +192,6 @@ export function formatLongDoubleAuto(value: LongDouble): string {
     );
 }
 
-/** True for NaN, as `inf - inf` gives it. */
-export function isNaNLongDouble(value: LongDouble): boolean {
-  return value.kind === "nan";
-}
-
 /** True for either infinity. */
 export function isInfiniteLongDouble(value: LongDouble): boolean {
   return value.kind === "infinite";

@@ -82,7 +82,7 @@ export interface EventLoop extends Sockets {
   readonly setTimer: SetTimer;
 }
 
-/** See the top of the file. */
+/** Everything that a server takes from its runtime and its process. */
 export interface Platform {
   readonly clock: AdjustableClock;
   readonly files: Files;

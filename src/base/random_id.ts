@@ -4,5 +4,5 @@ import type { Random } from "./interfaces.ts";
 export function randomId(random: Random): string {
   const bytes = new Uint8Array(20);
   random.fill(bytes);
-  return [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join("");
+  return bytes.toHex();
 }

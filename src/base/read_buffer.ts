@@ -7,7 +7,7 @@ import { READ_BYTES_MAX, READ_BYTES_MIN, SMALL_READS_MAX } from "./limits.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
-/** See the top of the file. */
+/** A read buffer whose size follows that of the reads. */
 export class ReadBuffer {
   bytes: Uint8Array<ArrayBuffer> = new Uint8Array(READ_BYTES_MIN);
   /** Reads in a row that a much smaller buffer would have done for. */

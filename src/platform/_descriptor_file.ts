@@ -7,6 +7,9 @@ import type {
   FileStat,
   PositionedFile,
 } from "../base/interfaces.ts";
+import { driveCacheFlusher } from "./node/drive_cache.ts";
+
+const flushDriveCache = driveCacheFlusher();
 
 /** Runs a file operation, turning what it throws into `FileError`. */
 export function attempt<T>(path: string, operation: () => T): T {
@@ -29,7 +32,7 @@ export async function attemptLater<T>(
   }
 }
 
-export function toFileError(path: string, error: unknown): FileError {
+function toFileError(path: string, error: unknown): FileError {
   if (error instanceof FileError) return error;
   const { code, message, name } = error as Partial<Error> & { code?: unknown };
   if (typeof code === "string" && code.startsWith("E")) {
@@ -52,11 +55,11 @@ export function toFileStat(info: fs.Stats): FileStat {
 }
 
 /** A call with a callback as a promise. */
-export function promised<T>(
-  call: (done: (error: Error | null, result: T) => void) => void,
+export function promised<T = void>(
+  call: (done: (error: Error | null, result?: T) => void) => void,
 ): Promise<T> {
   return new Promise((resolve, reject) =>
-    call((error, result) => error === null ? resolve(result) : reject(error))
+    call((error, result) => error ? reject(error) : resolve(result!))
   );
 }
 
@@ -101,6 +104,20 @@ export class DescriptorFile implements PositionedFile {
         );
       }
       return done;
+    });
+  }
+
+  sync(): void {
+    attempt(this.path, () => {
+      fs.fsyncSync(this.descriptor);
+      flushDriveCache(this.descriptor);
+    });
+  }
+
+  syncInBackground(sync: typeof fs.fsync = fs.fdatasync): Promise<void> {
+    return attemptLater(this.path, async () => {
+      await promised((tell) => sync(this.descriptor, tell));
+      flushDriveCache(this.descriptor);
     });
   }
 

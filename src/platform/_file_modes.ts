@@ -63,14 +63,3 @@ export function inheritAccess(path: string, replaced: string): void {
     );
   }
 }
-
-/** The file that a symbolic link finally leads to; undefined if the path is no such link. */
-export function linkTarget(path: string): string | undefined {
-  try {
-    return fs.lstatSync(path).isSymbolicLink()
-      ? fs.realpathSync(path)
-      : undefined;
-  } catch {
-    return undefined;
-  }
-}

@@ -2,6 +2,7 @@
 
 import { fromBytes, fromText, toBytes } from "../base/byte_string.ts";
 import type { HttpRequest, Stream } from "../base/interfaces.ts";
+import { writeAll } from "../base/write_all.ts";
 
 /** The size of the buffer, and so of the longest line. */
 const BUFFER_BYTES = 16 * 1024;
@@ -75,9 +76,7 @@ export class HttpClientConnection {
 
   /** Sends a request, and reads the head of its final response. */
   async ask(request: Uint8Array): Promise<ResponseHead> {
-    for (let sent = 0; sent < request.length;) {
-      sent += await this.#stream.write(request.subarray(sent));
-    }
+    await writeAll(this.#stream, request);
     for (;;) {
       const line = this.#takeLine() ?? await this.#line();
       const match = /^HTTP\/1\.([01]) (\d{3})(?: |$)/.exec(line);

@@ -59,7 +59,7 @@ type Answer = (
   waiting: Set<Socket>,
 ) => Promise<void>;
 
-/** See the interface. `listen` does not read the bodies of requests: no page wants any. */
+/** The part of HTTP servers that all runtimes share. `listen` does not read the bodies of requests: no page wants any. */
 export abstract class SharedHttpServers implements HttpServers {
   readonly #patience: Patience;
   readonly #upgrades = new WeakMap<Request, Upgrade>();

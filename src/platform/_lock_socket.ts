@@ -7,10 +7,7 @@
 import process from "node:process";
 import type { FileStat } from "../base/interfaces.ts";
 
-/**
- * The longest name that Bun takes. Node.js 20 pads every name with zeros to 108 bytes, so
- * a lock has two possible names, and whoever binds one must look for the other.
- */
+/** Names are padded to this length, the longest that Bun takes. Programs of all releases must agree on it. */
 const NAME_BYTES = 107;
 
 /** Binds a socket to a name. Returns it, or "held" if the name is taken; throws on any other error. */

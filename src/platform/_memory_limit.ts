@@ -13,7 +13,7 @@ export function memoryLimitBytes(
   try {
     return Math.min(totalBytes, constrained() || Infinity);
   } catch {
-    // The runtime lacks the function, or the permission for it.
+    // Deno lacks the permission.
     return totalBytes;
   }
 }

@@ -1,15 +1,11 @@
 /** The metrics of the process and its machine, from the modules of Node.js, which Deno has as well. */
 
-import { readFileSync } from "node:fs";
 import os from "node:os";
 import process from "node:process";
 import { getHeapStatistics } from "node:v8";
 import { memoryLimitBytes } from "./_memory_limit.ts";
 import { collectGarbage } from "./collector.ts";
 import type { Platform } from "../base/platform.ts";
-
-/** Ticks a second in which Linux counts the time of threads. */
-const TICKS_PER_SECOND = 100;
 
 /** The implementation of {@linkcode Platform.process}. */
 export class NodeProcess {
@@ -50,12 +46,7 @@ export class NodeProcess {
   }
 
   mainThreadCpuSeconds(): { user: number; system: number } {
-    // Of Node.js 22.19 and later.
-    const { threadCpuUsage } = process as {
-      threadCpuUsage?: typeof process.cpuUsage;
-    };
-    if (threadCpuUsage === undefined) return threadSeconds();
-    const { user, system } = threadCpuUsage();
+    const { user, system } = process.threadCpuUsage();
     return { user: user / 1e6, system: system / 1e6 };
   }
 
@@ -87,19 +78,5 @@ export class NodeProcess {
 
   get homePath(): string {
     return os.homedir();
-  }
-}
-
-/** Time of the thread that asks; that of the process where the system does not say. */
-function threadSeconds(): { user: number; system: number } {
-  try {
-    const text = readFileSync("/proc/thread-self/stat", "latin1");
-    // The name of the program, in parentheses, may hold anything.
-    const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
-    const [user, system] = fields.slice(11, 13).map(Number);
-    return { user: user / TICKS_PER_SECOND, system: system / TICKS_PER_SECOND };
-  } catch {
-    const { user, system } = process.cpuUsage();
-    return { user: user / 1e6, system: system / 1e6 };
   }
 }

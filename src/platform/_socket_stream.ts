@@ -24,7 +24,7 @@ interface PendingRead {
   reject(error: Error): void;
 }
 
-/** See the top of the file. */
+/** A `Stream` over a socket, which is paused while much is unread. */
 export class SocketStream implements Stream {
   readonly descriptor = nextDescriptor();
   readonly remoteAddress: string;

@@ -35,7 +35,7 @@ const UNSUPPORTED_DATA = 1003;
 /** The value of `Sec-WebSocket-Accept` for a client's key. */
 export function acceptanceOf(key: string): string {
   const text = `${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
-  return btoa(String.fromCharCode(...sha1(new TextEncoder().encode(text))));
+  return sha1(new TextEncoder().encode(text)).toBase64();
 }
 
 /** A whole frame; those of a server are not masked. */
@@ -57,7 +57,7 @@ function frameOf(opcode: number, payload: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** See the top of the file. */
+/** Unmasks the binary frames of a connection, and sends each write as one frame. */
 export class WebSocketStream implements Stream {
   readonly #inner: Stream;
   /** Bytes that have come and were not looked at are those from `#start` to `#end`. */

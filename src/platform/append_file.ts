@@ -33,7 +33,7 @@ export interface DescriptorFlags {
   readonly mode: number;
 }
 
-/** See the top of the file. */
+/** A file that only grows, in which a failed write leaves no bytes. */
 export class AppendFile implements OpenFile {
   readonly #descriptor: Descriptor;
   readonly #isShared: boolean;

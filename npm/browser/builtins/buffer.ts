@@ -22,9 +22,8 @@ class Bytes extends Uint8Array {
   ): string {
     if (encoding === "utf8") return decoder.decode(this.subarray(start, end));
     if (encoding === "latin1") return this.latin1Slice(start, end);
-    if (encoding === "base64") return btoa(this.latin1Slice(start, end));
-    return [...this.subarray(start, end)]
-      .map((byte) => byte.toString(16).padStart(2, "0")).join("");
+    const part = this.subarray(start, end);
+    return encoding === "base64" ? part.toBase64() : part.toHex();
   }
 }
 

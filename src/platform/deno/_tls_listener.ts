@@ -62,9 +62,8 @@ export class TlsListener implements Listener {
       : Promise.resolve();
   }
 
-  /** Returns what stops it, or undefined if the reactor cannot serve TLS. */
+  /** Returns what stops it, or undefined if the reactor cannot take the socket. */
   #acceptIn(reactor: Reactor, hooks: ListenerHooks): (() => void) | undefined {
-    if (!TlsStream.isSupported()) return undefined;
     const server = this.#server;
     const listener = Deno.listen(addressOf(this.#target));
     const stop = reactor.acceptFrom(listener, "", {

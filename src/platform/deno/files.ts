@@ -1,7 +1,6 @@
 /** Deno's files behind the interfaces of base. */
 
 import fs from "node:fs";
-import { FileError } from "../../base/file_error.ts";
 import type {
   CachedRead,
   DirectoryWatch,
@@ -13,24 +12,12 @@ import type {
   PositionedFile,
   ReadableFile,
 } from "../../base/interfaces.ts";
-import {
-  attempt,
-  attemptLater,
-  DescriptorFile,
-  toFileError,
-} from "../_descriptor_file.ts";
-import { ignoreUnsupportedSync } from "../_directory_sync.ts";
-import {
-  inheritAccess,
-  linkTarget,
-  newDirectoryMode,
-  newFileMode,
-} from "../_file_modes.ts";
-import { freeBytesAt } from "../_free_space.ts";
+import { attempt, attemptLater, DescriptorFile } from "../_descriptor_file.ts";
+import { newFileMode } from "../_file_modes.ts";
 import { type Bind, LockSocket } from "../_lock_socket.ts";
-import { followLink, standardFile } from "../_standard_files.ts";
+import { PathOperations } from "../_path_operations.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
-import * as streams from "./standard_streams.ts";
+import { followLink, standardFile } from "../standard_streams.ts";
 
 function toFileStat(info: Deno.FileInfo): FileStat {
   return {
@@ -43,16 +30,10 @@ function toFileStat(info: Deno.FileInfo): FileStat {
   };
 }
 
-const bind: Bind = (name) => {
-  const listeners: Deno.Listener[] = [];
-  const close = (): void => listeners.forEach((one) => one.close());
+const bind: Bind = (path) => {
   try {
-    for (const path of [name, `${name}\0`]) {
-      listeners.push(Deno.listen({ transport: "unix", path }));
-    }
-    return { close };
+    return Deno.listen({ transport: "unix", path });
   } catch (error) {
-    close();
     if (error instanceof Deno.errors.AddrInUse) return "held";
     throw error;
   }
@@ -160,39 +141,26 @@ class BusyFile extends DenoFile {
 }
 
 /** The real file system. */
-export class DenoFiles implements Files {
+export class DenoFiles extends PathOperations implements Files {
   readonly missesStartReads: boolean;
   readonly #cachedRead: CachedRead | undefined;
   readonly #directWrite: DirectWrite | undefined;
 
   constructor(cachedRead?: CachedRead, directWrite?: DirectWrite) {
+    super();
     this.#directWrite = directWrite;
     this.#cachedRead = cachedRead;
     this.missesStartReads = cachedRead !== undefined;
   }
 
-  readFile(path: string): Uint8Array {
-    return attempt(path, () => Deno.readFileSync(path));
-  }
-
-  readDirectory(path: string): string[] {
-    return attempt(path, () => [...Deno.readDirSync(path)].map((e) => e.name));
-  }
-
-  stat(path: string): FileStat | null {
-    try {
-      return standardFile(path, streams)?.stat() ??
-        toFileStat(Deno.statSync(path));
-    } catch (error) {
-      if (error instanceof Deno.errors.NotFound) return null;
-      throw toFileError(path, error);
-    }
+  protected at(path: string): string {
+    return path;
   }
 
   open(path: string, options: OpenOptions): OpenFile {
     const target = options.isShared ? followLink(path) : path;
     const { permissions = newFileMode(path) } = options;
-    return standardFile(target, streams) ??
+    return standardFile(target) ??
       AppendFile.open({ ...options, permissions }, (flags) => {
         const file = attempt(path, () => Deno.openSync(path, { ...flags }));
         return options.isBusy && this.#directWrite
@@ -210,60 +178,7 @@ export class DenoFiles implements Files {
     return new DescriptorFile(path, "r", undefined, this.#cachedRead);
   }
 
-  link(existing: string, name: string): void {
-    attempt(existing, () => Deno.linkSync(existing, name));
-  }
-
-  linkTarget(path: string): string | undefined {
-    return linkTarget(path);
-  }
-
-  rename(from: string, to: string): void {
-    inheritAccess(from, to);
-    attempt(from, () => Deno.renameSync(from, to));
-  }
-
-  renameInBackground(from: string, to: string): Promise<void> {
-    inheritAccess(from, to);
-    return attemptLater(from, () => Deno.rename(from, to));
-  }
-
-  remove(path: string): void {
-    attempt(path, () => Deno.removeSync(path));
-  }
-
-  removeInBackground(path: string): Promise<void> {
-    return attemptLater(path, () => Deno.remove(path));
-  }
-
-  freeBytes(path: string): number | undefined {
-    return freeBytesAt(path);
-  }
-
-  truncate(path: string, bytes: number): void {
-    attempt(path, () => Deno.truncateSync(path, bytes));
-  }
-
-  makeDirectory(path: string): void {
-    const mode = newDirectoryMode(path);
-    attempt(path, () => Deno.mkdirSync(path, { recursive: true, mode }));
-  }
-
-  makeOwnDirectory(path: string): void {
-    attempt(path, () => {
-      try {
-        Deno.mkdirSync(path, { mode: 0o700 });
-      } catch (error) {
-        if (!(error instanceof Deno.errors.AlreadyExists)) throw error;
-      }
-      // Not what a link leads to: that may be somebody else's choice.
-      const { isDirectory, uid, mode } = Deno.lstatSync(path);
-      const isOwn = isDirectory && uid === Deno.uid() &&
-        ((mode ?? 0) & 0o077) === 0;
-      if (!isOwn) throw new FileError("EPERM", path);
-    });
-  }
-
+  /** `fs.watch` of Deno would report a failure only later. */
   watchDirectory(
     path: string,
     onChange: () => void,
@@ -280,24 +195,6 @@ export class DenoFiles implements Files {
     };
     tell().catch(() => {});
     return watcher;
-  }
-
-  syncDirectory(path: string): void {
-    try {
-      attempt(path, () => {
-        using directory = Deno.openSync(path, { read: true });
-        directory.syncSync();
-      });
-    } catch (error) {
-      ignoreUnsupportedSync(error);
-    }
-  }
-
-  syncDirectoryInBackground(path: string): Promise<void> {
-    return attemptLater(path, async () => {
-      using directory = await Deno.open(path, { read: true });
-      await directory.sync();
-    }).catch(ignoreUnsupportedSync);
   }
 
   currentDirectory(): string {

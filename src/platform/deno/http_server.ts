@@ -5,7 +5,7 @@ import { SharedHttpServers } from "../_http_servers.ts";
 import { clientProblem } from "./_certificate_checks.ts";
 import { useNodeSockets } from "./_runtime_io.ts";
 
-/** See {@linkcode SharedHttpServers}. */
+/** Adds the certificate checks that Deno leaves out, and tells the reactor of its sockets. */
 export class DenoHttpServers extends SharedHttpServers {
   protected override readonly checkClient = clientProblem;
 

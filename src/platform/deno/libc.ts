@@ -232,25 +232,14 @@ function bindAndRevoke(): SystemCalls {
   }
 }
 
-const calls: SystemCalls = bindAndRevoke();
-
-/** Undefined where `preadv2` is not available. */
-export const cachedRead: CachedRead | undefined = calls.cachedRead;
-/** Undefined where libc is not bound. */
-export const directWrite: DirectWrite | undefined = calls.directWrite;
-/** Undefined where libc is not bound. */
-export const monotonicMs: (() => number) | undefined = calls.monotonicMs;
-/** Undefined where libc is not bound. */
-export const unixMs: (() => number) | undefined = calls.unixMs;
-/** Undefined where libc is not bound. */
-export const threadCpuSeconds: (() => CpuSeconds) | undefined =
-  calls.threadCpuSeconds;
-/** Undefined where `madvise` is not available. */
-export const releasePages: ReleasePages | undefined = calls.releasePages;
-/** Undefined where libc is not bound. */
-export const trimMalloc: (() => void) | undefined = calls.trimMalloc;
-/** Undefined where libc is not bound. */
-export const favorThroughput: FavorThroughput | undefined =
-  calls.favorThroughput;
-/** Undefined where `epoll` is not available. */
-export const socketCalls: SocketCalls | undefined = calls.socketCalls;
+export const {
+  cachedRead,
+  directWrite,
+  monotonicMs,
+  unixMs,
+  threadCpuSeconds,
+  releasePages,
+  trimMalloc,
+  favorThroughput,
+  socketCalls,
+}: SystemCalls = bindAndRevoke();

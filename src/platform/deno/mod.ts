@@ -4,28 +4,17 @@ import type { Platform } from "../../base/platform.ts";
 import { PooledHttpClient } from "../_http_client.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
+import { standardStreams } from "../standard_streams.ts";
 import { DenoFiles } from "./files.ts";
 import { DenoHttpServers } from "./http_server.ts";
 import { DenoNetwork } from "./network.ts";
 import { openNotifySocket } from "./notify_socket.ts";
-import {
-  DenoProcess,
-  environment,
-  exitProcess,
-  onSignal,
-  onUncaught,
-  readProgramFile,
-} from "./process.ts";
+import { DenoProcess, environment, onSignal, onUncaught } from "./process.ts";
 import { ROOT, workerModule } from "./program_files.ts";
 import { makeYield } from "./schedule.ts";
-import {
-  readStandardInput,
-  writeStandardError,
-  writeStandardOutput,
-} from "./standard_streams.ts";
 import { startWorker } from "./worker_line.ts";
 
-/** See {@linkcode Platform}. */
+/** The platform without libc's calls, which the server's entry point adds. */
 export const denoPlatform: Platform = {
   clock: new SystemClock(),
   files: new DenoFiles(),
@@ -49,11 +38,9 @@ export const denoPlatform: Platform = {
   openFilesMax: () =>
     Number(environment("AIKV_OPEN_FILES_MAX") || NaN) || Infinity,
   environment,
-  readProgramFile: (path) => readProgramFile(new URL(path, ROOT)),
-  readStandardInput,
-  writeStandardOutput,
-  writeStandardError,
+  readProgramFile: (path) => Deno.readFileSync(new URL(path, ROOT)),
+  ...standardStreams,
   onSignal,
   onUncaught,
-  exit: exitProcess,
+  exit: (code) => Deno.exit(code),
 };

@@ -1,13 +1,11 @@
 /** Figures of the process and the machine. */
 
-import { fileURLToPath } from "node:url";
 import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
 import { NodeProcess } from "../_process.ts";
 
 /** The metrics for which Deno has better calls of its own. */
 export class DenoProcess extends NodeProcess {
   readonly #threadCpuSeconds: (() => CpuSeconds) | undefined;
-  #systemBytes: number | undefined = undefined;
   #system: string | undefined = undefined;
 
   constructor(
@@ -21,14 +19,6 @@ export class DenoProcess extends NodeProcess {
 
   override mainThreadCpuSeconds(): CpuSeconds {
     return this.#threadCpuSeconds?.() ?? super.mainThreadCpuSeconds();
-  }
-
-  override residentBytes(): number {
-    return Deno.memoryUsage().rss;
-  }
-
-  override totalSystemMemoryBytes(): number {
-    return this.#systemBytes ??= Deno.systemMemoryInfo().total;
   }
 
   override memoryLimitBytes(): number {
@@ -62,16 +52,6 @@ export function takeEnvironment(name: string): string | undefined {
   return value;
 }
 
-/** Processors that this process may use. */
-export function coreCount(): number {
-  return navigator.hardwareConcurrency;
-}
-
-/** Path of a file that is part of the program. */
-export function programPath(url: URL): string {
-  return fileURLToPath(url);
-}
-
 /** Calls `listener` on a signal; false where the platform has no such signal. */
 export function onSignal(
   signal: "SIGTERM" | "SIGINT" | "SIGHUP",
@@ -95,13 +75,4 @@ export function onUncaught(listener: (error: unknown) => void): void {
     event.preventDefault();
     listener(event.reason);
   });
-}
-
-export function exitProcess(code: number): never {
-  Deno.exit(code);
-}
-
-/** The bytes of a file that is part of the program, wherever it runs from. */
-export function readProgramFile(url: URL): Uint8Array<ArrayBuffer> {
-  return Deno.readFileSync(url);
 }

@@ -13,7 +13,7 @@ import { environment } from "./process.ts";
 /** Characters of standard error that are kept. */
 const ERROR_LENGTH_MAX = 64 * 1024;
 
-/** See {@linkcode Programs}. */
+/** Starts programs with `Deno.Command`, which needs no permission to read the environment. */
 export class DenoPrograms implements Programs {
   start(
     path: string,

@@ -1,17 +1,17 @@
 /** Deno as the platform of the command-line tools. */
 
+import { fileURLToPath } from "node:url";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { denoPlatform } from "./mod.ts";
-import { coreCount, programPath, takeEnvironment } from "./process.ts";
+import { takeEnvironment } from "./process.ts";
 import { ROOT } from "./program_files.ts";
 import { DenoPrograms } from "./programs.ts";
 
-/** See {@linkcode ToolPlatform}. */
 export const denoToolPlatform: ToolPlatform = {
   ...denoPlatform,
   programs: new DenoPrograms(),
-  programPath: (name) => programPath(new URL(`bin/${name}`, ROOT)),
-  coreCount,
+  programPath: (name) => fileURLToPath(new URL(`bin/${name}`, ROOT)),
+  coreCount: () => navigator.hardwareConcurrency,
   terminalColumns: () =>
     Deno.stdout.isTerminal() ? Deno.consoleSize().columns : undefined,
 };

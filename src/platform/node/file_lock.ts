@@ -4,13 +4,7 @@
  * stays with this process when that program has ended.
  */
 
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  openSync,
-  readFileSync,
-} from "node:fs";
+import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { tmpdir } from "node:os";
 import process from "node:process";
 import { FileError } from "../../base/file_error.ts";
@@ -63,23 +57,9 @@ function listen(path: string): { close(): void } | undefined {
   return server.listening ? server : undefined;
 }
 
-/** Whether sockets have both forms of a name. The kernel shows a zero as `@`. */
-function isBoundTwice(name: string): boolean {
-  try {
-    const table = readFileSync("/proc/net/unix", "latin1");
-    return ["\n", "@\n"].every((end) => table.includes(name.slice(1) + end));
-  } catch {
-    return false;
-  }
-}
-
 const bind: Bind = (name) => {
   const server = listen(name);
-  if (server !== undefined) {
-    if (!isBoundTwice(name)) return server;
-    server.close();
-    return "held";
-  }
+  if (server !== undefined) return server;
   // The error comes later. If another name can be had, this one is taken.
   const other = listen(`\0aikv-probe-${Math.random()}`);
   if (other === undefined) throw new Error("there are no abstract sockets");

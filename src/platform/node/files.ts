@@ -6,7 +6,6 @@ import { FileError } from "../../base/file_error.ts";
 import type {
   DirectoryWatch,
   Files,
-  FileStat,
   OpenFile,
   OpenOptions,
   PositionedFile,
@@ -17,27 +16,16 @@ import {
   attemptLater,
   DescriptorFile,
   promised,
-  toFileStat,
 } from "../_descriptor_file.ts";
-import { ignoreUnsupportedSync } from "../_directory_sync.ts";
-import {
-  inheritAccess,
-  linkTarget,
-  newDirectoryMode,
-  newFileMode,
-} from "../_file_modes.ts";
-import { freeBytesAt } from "../_free_space.ts";
-import { followLink, standardFile } from "../_standard_files.ts";
+import { newFileMode } from "../_file_modes.ts";
+import { PathOperations } from "../_path_operations.ts";
 import {
   AppendFile,
   type Descriptor,
   type DescriptorFlags,
 } from "../append_file.ts";
-import { driveCacheFlusher } from "./drive_cache.ts";
+import { followLink, standardFile } from "../standard_streams.ts";
 import { FileLock } from "./file_lock.ts";
-import * as streams from "./standard_streams.ts";
-
-const flushDriveCache = driveCacheFlusher();
 
 /** An open file by its descriptor, for each way to use one. */
 class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
@@ -101,22 +89,6 @@ class NodeFile extends DescriptorFile implements Descriptor, ReadableFile {
     this.#lock.release();
     super.close();
   }
-
-  sync(): void {
-    attempt(this.path, () => {
-      fs.fsyncSync(this.descriptor);
-      flushDriveCache(this.descriptor);
-    });
-  }
-
-  syncInBackground(): Promise<void> {
-    return attemptLater(this.path, async () => {
-      await promised((tell) =>
-        fs.fdatasync(this.descriptor, (e) => tell(e, undefined))
-      );
-      flushDriveCache(this.descriptor);
-    });
-  }
 }
 
 /** Windows cannot truncate a file that is open for appending. A shared one is never cut back. */
@@ -136,103 +108,29 @@ function openToAppend(
  * The real file system. It has a current directory of its own, because a thread of
  * Node.js may not change that of the process.
  */
-export class NodeFiles implements Files {
+export class NodeFiles extends PathOperations implements Files {
   #directory: string;
 
   constructor(directory: string = process.cwd()) {
+    super();
     this.#directory = directory;
   }
 
-  readFile(path: string): Uint8Array {
-    return attempt(path, () => fs.readFileSync(this.#at(path)));
-  }
-
-  readDirectory(path: string): string[] {
-    return attempt(path, () => fs.readdirSync(this.#at(path)));
-  }
-
-  stat(path: string): FileStat | null {
-    return standardFile(path, streams)?.stat() ?? attempt(path, () => {
-      const info = fs.statSync(this.#at(path), { throwIfNoEntry: false });
-      return info === undefined ? null : toFileStat(info);
-    });
-  }
-
   open(path: string, options: OpenOptions): OpenFile {
-    const target = options.isShared ? followLink(this.#at(path)) : path;
-    const { permissions = newFileMode(this.#at(path)) } = options;
-    return standardFile(target, streams) ?? AppendFile.open(
+    const target = options.isShared ? followLink(this.at(path)) : path;
+    const { permissions = newFileMode(this.at(path)) } = options;
+    return standardFile(target) ?? AppendFile.open(
       { ...options, permissions },
-      (flags) => openToAppend(this.#at(path), flags, options.isShared ?? false),
+      (flags) => openToAppend(this.at(path), flags, options.isShared ?? false),
     );
   }
 
   openToRead(path: string): ReadableFile {
-    return new NodeFile(this.#at(path), "r");
+    return new NodeFile(this.at(path), "r");
   }
 
   openPositioned(path: string): PositionedFile {
-    return new NodeFile(this.#at(path), "r");
-  }
-
-  link(existing: string, name: string): void {
-    attempt(existing, () => fs.linkSync(this.#at(existing), this.#at(name)));
-  }
-
-  linkTarget(path: string): string | undefined {
-    return linkTarget(this.#at(path));
-  }
-
-  rename(from: string, to: string): void {
-    inheritAccess(this.#at(from), this.#at(to));
-    attempt(from, () => fs.renameSync(this.#at(from), this.#at(to)));
-  }
-
-  renameInBackground(from: string, to: string): Promise<void> {
-    inheritAccess(this.#at(from), this.#at(to));
-    return attemptLater(
-      from,
-      () => fs.promises.rename(this.#at(from), this.#at(to)),
-    );
-  }
-
-  remove(path: string): void {
-    attempt(path, () => removeEntry(this.#at(path)));
-  }
-
-  removeInBackground(path: string): Promise<void> {
-    return attemptLater(path, () => fs.promises.unlink(this.#at(path)));
-  }
-
-  freeBytes(path: string): number | undefined {
-    return freeBytesAt(this.#at(path));
-  }
-
-  truncate(path: string, bytes: number): void {
-    attempt(path, () => fs.truncateSync(this.#at(path), bytes));
-  }
-
-  makeDirectory(path: string): void {
-    const mode = newDirectoryMode(this.#at(path));
-    attempt(
-      path,
-      () => fs.mkdirSync(this.#at(path), { recursive: true, mode }),
-    );
-  }
-
-  makeOwnDirectory(path: string): void {
-    attempt(path, () => {
-      try {
-        fs.mkdirSync(this.#at(path), { mode: 0o700 });
-      } catch (error) {
-        if ((error as { code?: string }).code !== "EEXIST") throw error;
-      }
-      // Not what a link leads to: that may be somebody else's choice.
-      const info = fs.lstatSync(this.#at(path));
-      const isOwn = info.isDirectory() && info.uid === process.getuid?.() &&
-        (info.mode & 0o077) === 0;
-      if (!isOwn) throw new FileError("EPERM", path);
-    });
+    return new NodeFile(this.at(path), "r");
   }
 
   watchDirectory(
@@ -240,32 +138,12 @@ export class NodeFiles implements Files {
     onChange: () => void,
   ): DirectoryWatch | undefined {
     try {
-      const watcher = fs.watch(this.#at(path), () => onChange());
+      const watcher = fs.watch(this.at(path), () => onChange());
       watcher.on("error", () => {});
       return watcher;
     } catch {
       // The system lets a user watch only so many.
       return undefined;
-    }
-  }
-
-  syncDirectory(path: string): void {
-    const directory = new NodeFile(this.#at(path), "r");
-    try {
-      directory.sync();
-    } catch (error) {
-      ignoreUnsupportedSync(error);
-    } finally {
-      directory.close();
-    }
-  }
-
-  async syncDirectoryInBackground(path: string): Promise<void> {
-    const directory = new NodeFile(this.#at(path), "r");
-    try {
-      await directory.syncInBackground().catch(ignoreUnsupportedSync);
-    } finally {
-      directory.close();
     }
   }
 
@@ -275,7 +153,7 @@ export class NodeFiles implements Files {
 
   changeDirectory(path: string): void {
     attempt(path, () => {
-      const directory = this.#at(path);
+      const directory = this.at(path);
       if (!fs.statSync(directory).isDirectory()) {
         throw new FileError("ENOTDIR", path);
       }
@@ -283,13 +161,7 @@ export class NodeFiles implements Files {
     });
   }
 
-  #at(path: string): string {
+  protected at(path: string): string {
     return resolve(this.#directory, path);
   }
-}
-
-/** As of Deno: files, and directories that are empty. */
-function removeEntry(path: string): void {
-  if (fs.lstatSync(path).isDirectory()) fs.rmdirSync(path);
-  else fs.unlinkSync(path);
 }

@@ -4,7 +4,6 @@ import type { HttpPlace } from "../../base/interfaces.ts";
 import { SharedHttpServers } from "../_http_servers.ts";
 import { problemOf } from "./sockets.ts";
 
-/** See {@linkcode SharedHttpServers}. */
 export class NodeHttpServers extends SharedHttpServers {
   problemOf(place: HttpPlace): string | undefined {
     return problemOf(place)?.message;

@@ -6,16 +6,12 @@ import { PooledHttpClient } from "../_http_client.ts";
 import { NodeProcess } from "../_process.ts";
 import { SystemClock } from "../clock.ts";
 import { SystemRandom } from "../random.ts";
+import { standardStreams } from "../standard_streams.ts";
 import { NodeFiles } from "./files.ts";
 import { NodeHttpServers } from "./http_server.ts";
 import { NodeNetwork } from "./network.ts";
 import { onSignal, onUncaught, openFilesMax } from "./process.ts";
 import { canSharePorts } from "./sockets.ts";
-import {
-  readStandardInput,
-  writeStandardError,
-  writeStandardOutput,
-} from "./standard_streams.ts";
 
 /** Parts of the platform that depend on how the program is packed. */
 export interface Packing {
@@ -29,7 +25,6 @@ export interface Packing {
   startHeartbeatThread(beginning: unknown): Promise<WorkerLine>;
 }
 
-/** See {@linkcode Platform}. */
 export function nodePlatform(packing: Packing): Platform {
   const network = new NodeNetwork();
   return {
@@ -56,9 +51,7 @@ export function nodePlatform(packing: Packing): Platform {
     openFilesMax,
     environment: (name) => process.env[name],
     readProgramFile: (path) => new Uint8Array(packing.readFile(path)),
-    readStandardInput,
-    writeStandardOutput,
-    writeStandardError,
+    ...standardStreams,
     onSignal,
     onUncaught,
     exit: (code) => process.exit(code),

@@ -5,7 +5,6 @@ import {
   formatLongDoubleHuman,
   isInfiniteLongDouble,
   isLessLongDouble,
-  isNaNLongDouble,
   LONG_DOUBLE_MAX,
   type LongDouble,
   longDoubleFromInteger,
@@ -29,7 +28,7 @@ function incrementedText(stored: string, increment: string): string {
     return "-ERR value is not a valid float";
   }
   const sum = addLongDouble(value, delta);
-  if (isNaNLongDouble(sum) || isInfiniteLongDouble(sum)) {
+  if (sum.kind === "nan" || isInfiniteLongDouble(sum)) {
     return "-ERR increment would produce NaN or Infinity";
   }
   return formatLongDoubleHuman(sum);
@@ -177,9 +176,9 @@ Deno.test("long doubles made from integers equal those read from their text", ()
 
 Deno.test("adding infinities of opposite signs gives NaN", () => {
   const sum = addLongDouble(parsed("inf"), parsed("-inf"));
-  assert.equal(isNaNLongDouble(sum), true);
+  assert.equal(sum.kind, "nan");
   assert.equal(formatLongDoubleHuman(sum), "nan");
-  assert.equal(isNaNLongDouble(addLongDouble(sum, parsed("1"))), true);
+  assert.equal(addLongDouble(sum, parsed("1")).kind, "nan");
 });
 
 Deno.test("automatic notation is that of C's %.17Lg", () => {

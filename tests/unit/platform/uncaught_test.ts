@@ -11,10 +11,10 @@ async function outcome(program: string): Promise<string> {
   const path = `${directory}/program.ts`;
   await Deno.writeTextFile(
     path,
-    `import { exitProcess, onUncaught } from ${JSON.stringify(module)};
+    `import { onUncaught } from ${JSON.stringify(module)};
 onUncaught((error) => {
   console.log("heard " + (error as Error).message);
-  exitProcess(70);
+  Deno.exit(70);
 });
 ${program}
 setTimeout(() => console.log("still running"), 1000);

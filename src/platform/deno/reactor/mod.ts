@@ -58,7 +58,7 @@ const TIMER_MARGIN_MS = 0.001;
 const STALE_TIMER_MS = 2;
 const FOREVER = -1;
 
-/** See the top of the file. */
+/** An epoll loop that serves this thread's sockets and timers, and lends the thread to the runtime when that has work. */
 export class Reactor implements StreamHost, AcceptorHost {
   readonly calls: SocketCalls;
   readonly set: number;

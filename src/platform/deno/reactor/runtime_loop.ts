@@ -23,7 +23,7 @@ function timerOriginMs(core: LoopCore, calls: SocketCalls): number {
   return originMs;
 }
 
-/** See the top of the file. */
+/** Tells whether the runtime's event loop has work, and lets it run one pass. */
 export class RuntimeLoop {
   /** The runtime's epoll set. */
   readonly set: number;

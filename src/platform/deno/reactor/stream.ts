@@ -43,7 +43,7 @@ const READABLE = EPOLLIN | EPOLLRDHUP;
 
 const NO_BYTES = new Uint8Array();
 
-/** See the top of the file. At most one read and one write are pending. */
+/** A socket that the reactor reads and writes through libc. At most one read and one write are pending. */
 export class ReactorStream implements Stream, Sender {
   readonly descriptor: number = nextDescriptor();
   readonly remoteAddress: string;

@@ -55,7 +55,7 @@ function handleOf(socket: TLSSocket): Handle | undefined {
 /** By their transports. */
 const streams = new WeakMap<Duplex, TlsStream>();
 
-/** See the top of the file. At most one read and one write are pending. */
+/** A `Stream` that encrypts and decrypts the bytes of a reactor's socket. At most one read and one write are pending. */
 export class TlsStream implements Stream {
   readonly descriptor: number;
   readonly remoteAddress: string;
@@ -83,22 +83,6 @@ export class TlsStream implements Stream {
   #sentCount = 0;
   #isAtEnd = false;
   #isClosed = false;
-
-  /** Whether this runtime has the inner calls that such a stream needs. */
-  static isSupported(): boolean {
-    const { TLSSocket } = process.getBuiltinModule("node:tls");
-    const { Duplex } = process.getBuiltinModule("node:stream");
-    const transport = new Duplex({ read(): void {} });
-    const socket = new TLSSocket(transport, { isServer: false });
-    const handle = handleOf(socket);
-    const engine: Partial<Engine> = handle ? Object.getPrototypeOf(handle) : {};
-    const { readBuffer, writeBuffer, shutdown, drainEncOut } = engine;
-    const isSupported = handle?._parentWrap?.stream === transport &&
-      ![readBuffer, writeBuffer, shutdown, drainEncOut].includes(undefined) &&
-      decryptInto(socket, () => {});
-    socket.on("error", () => {}).destroy();
-    return isSupported;
-  }
 
   /** The stream below a socket, if it has one. */
   static of(socket: TLSSocket): TlsStream | undefined {

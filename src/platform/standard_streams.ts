@@ -1,17 +1,11 @@
 /**
- * `/dev/stdout` and `/dev/stderr` as files. Opening them by name fails in Deno's sandbox,
- * and wherever the stream is a socket, as under systemd: they are written directly.
+ * The standard streams, also as the files `/dev/stdout` and `/dev/stderr`. Opening those by
+ * name fails in Deno's sandbox, and wherever the stream is a socket, as under systemd.
  */
 
-import { readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync, writeSync } from "node:fs";
 import { FileError } from "../base/file_error.ts";
 import type { FileStat, OpenFile } from "../base/interfaces.ts";
-
-/** The standard streams of a runtime. */
-export interface StandardStreams {
-  writeStandardOutput(bytes: Uint8Array): void;
-  writeStandardError(bytes: Uint8Array): void;
-}
 
 const OUTPUT = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"];
 const ERROR = ["/dev/stderr", "/dev/fd/2", "/proc/self/fd/2"];
@@ -26,16 +20,12 @@ const STAT: FileStat = {
 };
 
 /** The standard stream that a path names; undefined for any other path. */
-export function standardFile(
-  path: string,
-  streams: StandardStreams,
-): OpenFile | undefined {
+export function standardFile(path: string): OpenFile | undefined {
   const isOutput = OUTPUT.includes(path);
   if (!isOutput && !ERROR.includes(path)) return undefined;
   const write = (bytes: Uint8Array): void => {
     try {
-      if (isOutput) streams.writeStandardOutput(bytes);
-      else streams.writeStandardError(bytes);
+      writeBlocking(isOutput ? 1 : 2, bytes);
     } catch {
       throw new FileError("EIO", path);
     }
@@ -67,13 +57,10 @@ const sleepCell = new Int32Array(new SharedArrayBuffer(4));
  * Writes all bytes to a standard stream. A pipe that another process has made non-blocking
  * may refuse for a while. Then this waits, because a log line must not be lost.
  */
-export function writeBlocking(
-  write: (bytes: Uint8Array) => number,
-  bytes: Uint8Array,
-): void {
+function writeBlocking(descriptor: number, bytes: Uint8Array): void {
   for (let written = 0; written < bytes.length;) {
     try {
-      written += write(bytes.subarray(written));
+      written += writeSync(descriptor, bytes.subarray(written));
     } catch (error) {
       const { code, name } = error as Error & { code?: string };
       if (code !== "EAGAIN" && name !== "WouldBlock") throw error;
@@ -81,3 +68,10 @@ export function writeBlocking(
     }
   }
 }
+
+/** Their part of a `Platform`. Errors, such as a closed pipe, are thrown. */
+export const standardStreams = {
+  readStandardInput: (): Uint8Array => readFileSync(0),
+  writeStandardOutput: (bytes: Uint8Array): void => writeBlocking(1, bytes),
+  writeStandardError: (bytes: Uint8Array): void => writeBlocking(2, bytes),
+};
