@@ -17,12 +17,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.10
+          deno-version-file: .dvmrc
           cache: true
       - run: deno task build
       - run: deno task check
@@ -32,15 +32,15 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Build, serve and answer
         run: |
-          npx --yes deno@2.9.10 task start &
+          npx --yes "deno@$(cat .dvmrc)" task start &
           curl --silent --show-error --fail --output /dev/null --retry 300 \
             --retry-delay 1 --retry-connrefused http://127.0.0.1:8379/
           exec 3<>/dev/tcp/127.0.0.1/6379
@@ -49,7 +49,7 @@ jobs:
           printf 'SHUTDOWN NOSAVE\r\n' >&3
           wait $!
           test "$reply" = $'+PONG\r'
-      - run: npx --yes deno@2.9.10 task test
+      - run: npx --yes "deno@$(cat .dvmrc)" task test
 
   test:
     runs-on: ubuntu-latest
@@ -60,7 +60,7 @@ jobs:
       options: --init
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # .ci/run builds the last release from the history.
@@ -68,7 +68,7 @@ jobs:
       - name: Let Git read the checkout, which belongs to another user
         run: git config --global --add safe.directory '*'
       # .ci/run installs Redis 8.8, Valkey and the linters with it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/run

@@ -20,12 +20,12 @@ jobs:
           - { target: x86_64-apple-darwin, runner: macos-15-intel }
           - { target: aarch64-apple-darwin, runner: macos-15 }
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.10
+          deno-version-file: .dvmrc
       - name: Check that the tag is the version
         run: grep -F "AIKV_VERSION = \"${GITHUB_REF_NAME#v}\"" src/base/version.ts
       - run: deno task compile
@@ -57,7 +57,7 @@ jobs:
         run: |
           dpkg-deb --extract aikv_*.deb "$RUNNER_TEMP/root"
           deno test --allow-all --no-check tests/e2e/offline_start_test.ts
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: aikv-${{ matrix.target }}
           path: |
@@ -74,17 +74,16 @@ jobs:
       # npm trusts this workflow, and needs no token after the first publication.
       id-token: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: denoland/setup-deno@v2
         with:
-          deno-version: 2.9.10
-      - uses: actions/setup-node@v4
+          deno-version-file: .dvmrc
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: deno task build-npm
-      - run: npm install --global npm@11
       - name: Name the repository, which --provenance compares with this workflow's
         working-directory: dist/npm
         run: npm pkg set repository.type=git "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
@@ -113,7 +112,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           merge-multiple: true
       - name: Check and publish

@@ -15,7 +15,7 @@ const OPTIONS = {
   bundle: true,
   write: false,
   platform: "browser",
-  target: "es2022",
+  target: "es2025",
   legalComments: "none",
   logLevel: "error",
   lineLimit: 200,

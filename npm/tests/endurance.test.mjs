@@ -50,7 +50,7 @@ for (const kind of ["scratch", ...Object.keys(ENGINES)]) {
   test(`${kind}: ${opens} opens and closes leak nothing`, LIMIT, async () => {
     const config = JSON.stringify(ENGINES[kind] ?? {});
     const directory = kind === "scratch" ? "" : temporary();
-    // Node.js 24 would let its young generation grow by more than the bound below.
+    // Node.js would let its young generation grow by more than the bound below.
     const env = { NODE_OPTIONS: "--max-semi-space-size=16" };
     const { ended } = run("_reopen.mjs", [directory, config, `${opens}`], env);
     const { code, output } = await ended;

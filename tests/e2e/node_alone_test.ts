@@ -16,7 +16,7 @@ import {
 
 const SOURCES = [
   ...["asm", "bin", "bundle", "console", "npm", "src", ".gitignore", "LICENSE"],
-  ...["README.md", "deno.json", "deno.lock", "package.json"],
+  ...[".dvmrc", "README.md", "deno.json", "deno.lock", "package.json"],
 ];
 const TEST_PACKAGES = ["bullmq", "playwright-core", "fast-check", "redis"];
 const node = await findNode();

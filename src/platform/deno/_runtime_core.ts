@@ -3,7 +3,7 @@
  * are used only in the version that the tests run on. Each use has a fallback.
  */
 
-/** The version that `.ci/run` pins. */
+/** The version in `.dvmrc`. */
 export const TESTED_VERSION = "2.9.10";
 
 /** The calls with which streams bypass `Deno.Conn` (docs/internals/decisions/0012). */

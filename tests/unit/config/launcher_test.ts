@@ -131,7 +131,7 @@ Deno.test("a Deno on PATH that is too old is passed over, or named", async () =>
   const directory = await newDirectory();
   await Deno.mkdir(`${directory}/old`);
   // Without a first line of `#!`, it counts as the binary itself.
-  await Deno.writeTextFile(`${directory}/old/deno`, "echo deno 2.1.4\n", {
+  await Deno.writeTextFile(`${directory}/old/deno`, "echo deno 2.9.6\n", {
     mode: 0o755,
   });
   const env = { AIKV_DENO: "", PATH: `${directory}/old:/usr/bin:/bin` };
@@ -147,7 +147,7 @@ Deno.test("a Deno on PATH that is too old is passed over, or named", async () =>
   ).output();
   assert.match(
     new TextDecoder().decode(stderr),
-    /old.deno is deno 2.1.4, and AiKv needs 2.9/,
+    /old.deno is deno 2.9.6, and AiKv needs 2.9/,
   );
 });
 

@@ -16,13 +16,30 @@ const COPIES = {
   "docs/operating/kubernetes.md": FILE_OR_TAG,
 };
 
-Deno.test("every copy of the version is the server's", () => {
-  const stale = Object.keys(COPIES).filter((path) => {
-    const copies = [...readText(path).matchAll(COPIES[path])];
-    return copies.length === 0 ||
-      copies.some(([, copy]) => copy !== AIKV_VERSION);
+function staleIn(patterns, version) {
+  return Object.keys(patterns).filter((path) => {
+    const copies = [...readText(path).matchAll(patterns[path])];
+    return copies.length === 0 || copies.some(([, copy]) => copy !== version);
   });
-  assert.deepEqual(stale, []);
+}
+
+Deno.test("every copy of the version is the server's", () => {
+  assert.deepEqual(staleIn(COPIES, AIKV_VERSION), []);
+});
+
+/** The files that cannot read `.dvmrc`. */
+const DENO_COPIES = {
+  "README.md": /deno@(\S+)/g,
+  "package.json": /deno@(\S+)/g,
+  "Dockerfile": /denoland\/deno:debian-(\S+)/g,
+  "bin/aikv-server": /needs (\S+) or later/g,
+  "docs/getting-started.md": /deno@(\S+)/g,
+  "docs/reference/limits.md": /\*\*Deno (\S+)\*\*/g,
+  "src/platform/deno/_runtime_core.ts": /TESTED_VERSION = "(.*)"/g,
+};
+
+Deno.test("every copy of Deno's version is that of .dvmrc", () => {
+  assert.deepEqual(staleIn(DENO_COPIES, readText(".dvmrc").trim()), []);
 });
 
 Deno.test("the manual names releases by their numbers, not their commits", () => {

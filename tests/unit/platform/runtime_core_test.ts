@@ -1,12 +1,6 @@
 import assert from "node:assert/strict";
-import { TESTED_VERSION } from "../../../src/platform/deno/_runtime_core.ts";
 import { repositoryRoot, startServer } from "../../_support/mod.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
-
-Deno.test("the private calls of Deno are used in the version that CI tests", () => {
-  const script = Deno.readTextFileSync(`${repositoryRoot}.ci/run`);
-  assert.equal(script.match(/DENO_VERSION=(\S+)/)[1], TESTED_VERSION);
-});
 
 Deno.test("on any other version, a server touches none of them, and says why it has no reactor", async () => {
   const main = `${await temporaryDirectory()}/main.ts`;

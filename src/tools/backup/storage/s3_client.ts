@@ -29,8 +29,7 @@ function handlerOf(ca?: string): Handler {
 
 /**
  * Trusts `authority` for the hosts whose certificates the runtime rejects. One list of
- * both is not possible: Deno reveals its own only with all `--allow-sys` permissions, and
- * Node.js 20 leaves out `NODE_EXTRA_CA_CERTS`.
+ * both is not possible: Deno reveals its own only with all `--allow-sys` permissions.
  */
 function alsoTrusting(authority: () => string): Pick<Handler, "handle"> {
   const usual = handlerOf();
