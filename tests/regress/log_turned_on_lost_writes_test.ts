@@ -4,6 +4,7 @@ import { strict as assert } from "node:assert";
 import { FileError } from "../../src/base/file_error.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
 import { simulate } from "../_support/simulation/mod.ts";
+import { startCluster } from "../unit/cluster/node/_nodes.ts";
 
 const TURN_ON = ["CONFIG", "SET", "appendonly", "yes"];
 
@@ -82,4 +83,21 @@ Deno.test("other clients are served during the wait, and can end it", () =>
     assert.equal(await node.call("SET", "key", "v"), "OK");
     await node.call("CONFIG", "SET", "appendonly", "no");
     await waiting;
+  }));
+
+Deno.test("a cluster replies when every node has its base, or with an error", () =>
+  simulate(async (world) => {
+    const settings =
+      "appendonly no\ncluster-forward yes\ncluster-shared-port 7000\n";
+    const [first, other] = await startCluster(world, 2, settings);
+    const client = await first.connect(7000);
+    other.files.delay = () =>
+      new Promise((resolve) => world.after(50, resolve));
+    await client.call(...TURN_ON);
+    for (const { server } of [first, other]) {
+      assert.equal(server.get(Storage).watermark.state, "current");
+    }
+    await client.call("CONFIG", "SET", "appendonly", "no");
+    failRewrites(other);
+    await assert.rejects(client.call(...TURN_ON), /has not confirmed/);
   }));

@@ -6,6 +6,7 @@
 
 import { assert } from "../../../base/assert.ts";
 import { sleep, within } from "../../../base/sleep.ts";
+import { Storage } from "../../../persistence/node/storage.ts";
 import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
@@ -59,7 +60,10 @@ export interface Change extends Item {
 /** What the catalog uses of its server. */
 type CatalogHost =
   & PartsHost
-  & Pick<Server, "clock" | "files" | "log" | "replyGate" | "whenSettled">;
+  & Pick<
+    Server,
+    "clock" | "files" | "get" | "log" | "replyGate" | "whenSettled"
+  >;
 
 /** What the catalog asks of its node. */
 export interface CatalogNode {
@@ -134,7 +138,7 @@ export class Catalog {
       entries: () => this.isCaughtUp ? this.copy.all() : undefined,
       merge: (entry) => this.merge(entry),
       onPulled: () => this.isCaughtUp = true,
-      whenKept: (entries) => this.#whenKept(entries),
+      whenKept: (entries) => this.#confirm(entries),
     });
     keeper.onKeys = (keys) => {
       if (!this.#hasReadStore) return;
@@ -374,6 +378,17 @@ export class Catalog {
     }
     this.copy.save(this.#owner);
     this.onReady();
+  }
+
+  /** `#whenKept` for another node, whose `OK` to `appendonly yes` also speaks for this node's log. */
+  async #confirm(entries: readonly CatalogEntry[]): Promise<boolean> {
+    const isKept = await this.#whenKept(entries);
+    const isAboutLog = entries.some(({ part, name }) =>
+      part === "options" && name === "appendonly"
+    );
+    const problem = isAboutLog && await this.#server.get(Storage).whenLogged();
+    if (problem) throw new Error(problem);
+    return isKept;
   }
 
   /** Resolves when merged entries are in force, to whether they are also on disk (C2). */
