@@ -3,12 +3,32 @@
 import { upperCase } from "../base/byte_string.ts";
 import { commandSyntax } from "../base/command_syntax.ts";
 import type { Call } from "./call.ts";
+import type { CommandSpec } from "./spec.ts";
 
 /** How a subcommand is written, and what it does. */
 export type HelpTopic = readonly [syntax: string, summary: string];
 
 /** Matches the words that fit in 80 columns after an indent of eight. */
 const LINE = /\S.{0,71}(?= |$)|\S+/g;
+
+/** The spec of a container's HELP. */
+export function helpSpec(
+  since: CommandSpec["since"],
+  group: CommandSpec["group"],
+  differences?: Partial<CommandSpec>,
+): CommandSpec {
+  return {
+    name: "help",
+    summary: "Lists the subcommands.",
+    since,
+    group,
+    complexity: "O(1)",
+    arity: 2,
+    flags: ["loading", "stale"],
+    handler: helpHandler,
+    ...differences,
+  };
+}
 
 /** Handles a container's HELP, from the specs of its subcommands. */
 export function helpHandler(call: Call): void {

@@ -2,7 +2,7 @@
 
 import type { CommandLog } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -28,17 +28,6 @@ const commandlogGet: CommandSpec = {
   tips: ["request_policy:all_nodes", "nondeterministic_output"],
   arguments: [integer("count"), TYPE],
   handler: getHandler,
-};
-
-const commandlogHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "8.1.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const commandlogLen: CommandSpec = {
@@ -82,7 +71,12 @@ export const commandlog: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "node" },
-  subcommands: [commandlogGet, commandlogHelp, commandlogLen, commandlogReset],
+  subcommands: [
+    commandlogGet,
+    helpSpec("8.1.0", "server"),
+    commandlogLen,
+    commandlogReset,
+  ],
 };
 
 /** The log whose type is an argument. */

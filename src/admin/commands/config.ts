@@ -3,7 +3,7 @@
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -26,17 +26,6 @@ const configGet: CommandSpec = {
   history: [["7.0.0", "Takes several patterns."]],
   arguments: [string("parameter", MULTIPLE)],
   handler: configGetHandler,
-};
-
-const configHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const configResetstat: CommandSpec = {
@@ -94,7 +83,7 @@ export const config: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [
     configGet,
-    configHelp,
+    helpSpec("5.0.0", "server"),
     configResetstat,
     configRewrite,
     configSet,

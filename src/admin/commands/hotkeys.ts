@@ -11,7 +11,7 @@ import type {
   RunningTotals,
 } from "../../monitoring/stats/hot_key_session.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -38,17 +38,6 @@ const hotkeysGet: CommandSpec = {
     "response_policy:special",
   ],
   handler: getHandler,
-};
-
-const hotkeysHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "8.6.1",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const hotkeysReset: CommandSpec = {
@@ -113,7 +102,7 @@ export const hotkeys: CommandSpec = {
   traits: { scope: "node" },
   subcommands: [
     hotkeysGet,
-    hotkeysHelp,
+    helpSpec("8.6.1", "server"),
     hotkeysReset,
     hotkeysStart,
     hotkeysStop,

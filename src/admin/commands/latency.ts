@@ -3,11 +3,18 @@
 import { untilNul } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import { commandsInOrder } from "../../framework/info_text.ts";
 import { latencyReport } from "./latency_doctor.ts";
 import { latencyGraphText } from "./latency_graph.ts";
+
+/** The tips of a subcommand to which each node has its own answer. */
+const REPORT_TIPS: CommandSpec["tips"] = [
+  "nondeterministic_output",
+  "request_policy:all_nodes",
+  "response_policy:special",
+];
 
 const latencyDoctor: CommandSpec = {
   name: "doctor",
@@ -17,11 +24,7 @@ const latencyDoctor: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_nodes",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   handler: latencyDoctorHandler,
 };
 
@@ -33,24 +36,9 @@ const latencyGraph: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_nodes",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   arguments: [string("event")],
   handler: latencyGraphHandler,
-};
-
-const latencyHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "2.8.13",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const latencyHistogram: CommandSpec = {
@@ -61,11 +49,7 @@ const latencyHistogram: CommandSpec = {
   complexity: "O(N) for N commands",
   arity: -2,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_nodes",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   arguments: [string("command", { optional: true, multiple: true })],
   handler: latencyHistogramHandler,
 };
@@ -78,11 +62,7 @@ const latencyHistory: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_nodes",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   arguments: [string("event")],
   handler: latencyHistoryHandler,
 };
@@ -95,11 +75,7 @@ const latencyLatest: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_nodes",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   handler: latencyLatestHandler,
 };
 
@@ -129,7 +105,7 @@ export const latency: CommandSpec = {
   subcommands: [
     latencyDoctor,
     latencyGraph,
-    latencyHelp,
+    helpSpec("2.8.13", "server"),
     latencyHistogram,
     latencyHistory,
     latencyLatest,

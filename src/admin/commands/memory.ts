@@ -3,7 +3,7 @@
 import { EXPIRY_NODE_BYTES } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import { type CommandSpec, integer, key, keyAt } from "../../framework/spec.ts";
 import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
@@ -15,6 +15,13 @@ import {
 } from "../../scripting/node/scripting.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 
+/** The tips of a subcommand to which each shard has its own answer. */
+const REPORT_TIPS: CommandSpec["tips"] = [
+  "nondeterministic_output",
+  "request_policy:all_shards",
+  "response_policy:special",
+];
+
 const memoryDoctor: CommandSpec = {
   name: "doctor",
   summary: "Explains unusual memory use and suggests remedies.",
@@ -23,23 +30,8 @@ const memoryDoctor: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: [],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_shards",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   handler: memoryDoctorHandler,
-};
-
-const memoryHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "4.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const memoryMallocStats: CommandSpec = {
@@ -50,11 +42,7 @@ const memoryMallocStats: CommandSpec = {
   complexity: "O(N) for N heap pages",
   arity: 2,
   flags: [],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_shards",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   handler: memoryMallocStatsHandler,
 };
 
@@ -79,11 +67,7 @@ const memoryStats: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: [],
-  tips: [
-    "nondeterministic_output",
-    "request_policy:all_shards",
-    "response_policy:special",
-  ],
+  tips: REPORT_TIPS,
   handler: memoryStatsHandler,
 };
 
@@ -115,7 +99,7 @@ export const memory: CommandSpec = {
   traits: { scope: "node", inspectsKeys: true },
   subcommands: [
     memoryDoctor,
-    memoryHelp,
+    helpSpec("4.0.0", "server"),
     memoryMallocStats,
     memoryPurge,
     memoryStats,
@@ -151,8 +135,9 @@ function memoryStatsHandler(call: Call): void {
   const memory = memoryOverhead(call.services);
   const scripts = call.services.get(Scripting).figures;
   const aof = call.services.get(Storage).appendOnly.figures;
+  const linkBytes = call.services.cluster?.linkBytes ?? 0;
   const fields = [
-    ...useFields(memory, scripts, aof.bufferedBytes),
+    ...useFields(memory, scripts, aof.bufferedBytes, linkBytes),
     ...ratioFields(memory),
   ];
   writeTiers({
@@ -190,6 +175,7 @@ function useFields(
   memory: MemoryOverhead,
   { scriptBytes, libraryBytes }: ScriptFigures,
   aofBytes: number,
+  linkBytes: number,
 ): StatsField[] {
   return [
     ["peak.allocated", memory.peak],
@@ -201,7 +187,7 @@ function useFields(
     // Replies are copies: they share nothing with the data.
     ["clients.normal.shared", 0],
     ["clients.normal.unshared", 0],
-    ["cluster.links", 0],
+    ["cluster.links", linkBytes],
     ["aof.buffer", aofBytes],
     ["lua.caches", scriptBytes],
     ["functions.caches", libraryBytes],

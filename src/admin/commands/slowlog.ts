@@ -2,7 +2,7 @@
 
 import type { CommandLogEntry } from "../../monitoring/stats/command_log.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
+import { helpSpec, replyUnknownSubcommand } from "../../framework/help.ts";
 import { type CommandSpec, integer, OPTIONAL } from "../../framework/spec.ts";
 
 const slowlogGet: CommandSpec = {
@@ -21,17 +21,6 @@ const slowlogGet: CommandSpec = {
   ],
   arguments: [integer("count", OPTIONAL)],
   handler: slowlogGetHandler,
-};
-
-const slowlogHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "6.2.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
 };
 
 const slowlogLen: CommandSpec = {
@@ -72,7 +61,12 @@ export const slowlog: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "node" },
-  subcommands: [slowlogGet, slowlogHelp, slowlogLen, slowlogReset],
+  subcommands: [
+    slowlogGet,
+    helpSpec("6.2.0", "server"),
+    slowlogLen,
+    slowlogReset,
+  ],
 };
 
 const COUNT_DEFAULT = 10;

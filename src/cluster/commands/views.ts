@@ -2,7 +2,7 @@
 
 import type { ReadyReply } from "../topology/ready_replies.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpHandler, helpSpec } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import { inCluster } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
@@ -168,16 +168,9 @@ export const clusterCountFailureReports: CommandSpec = {
 };
 
 /** `CLUSTER HELP` */
-export const clusterHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "cluster",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
+export const clusterHelp: CommandSpec = helpSpec("5.0.0", "cluster", {
   handler: inCluster(helpHandler),
-};
+});
 
 function readyHandler(name: ReadyReply) {
   return inCluster((call, cluster) => {

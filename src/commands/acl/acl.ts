@@ -1,6 +1,6 @@
 /** The container of the ACL subcommands. */
 
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
 import { aclLoad, aclSave } from "./file.ts";
 import { aclLog } from "./log.ts";
@@ -13,17 +13,6 @@ import {
   aclUsers,
   aclWhoami,
 } from "./users.ts";
-
-const aclHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "6.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale", "sentinel"],
-  handler: helpHandler,
-};
 
 /** `ACL` */
 export const acl: CommandSpec = {
@@ -41,7 +30,7 @@ export const acl: CommandSpec = {
     aclDryrun,
     aclGenpass,
     aclGetuser,
-    aclHelp,
+    helpSpec("6.0.0", "server", { flags: ["loading", "stale", "sentinel"] }),
     aclList,
     aclLoad,
     aclLog,

@@ -1,6 +1,6 @@
 /** The container of the CLIENT subcommands. */
 
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import type { CommandSpec } from "../../framework/spec.ts";
 import { clientCapa, clientImportSource } from "./client_capa.ts";
 import { clientKill, clientUnblock } from "./client_kill.ts";
@@ -14,18 +14,6 @@ import {
   clientTracking,
   clientTrackinginfo,
 } from "./client_tracking.ts";
-
-const clientHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "connection",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale", "sentinel"],
-  acl: ["connection"],
-  handler: helpHandler,
-};
 
 /** `CLIENT` */
 export const client: CommandSpec = {
@@ -42,7 +30,10 @@ export const client: CommandSpec = {
     clientCapa,
     clientGetname,
     clientGetredir,
-    clientHelp,
+    helpSpec("5.0.0", "connection", {
+      flags: ["loading", "stale", "sentinel"],
+      acl: ["connection"],
+    }),
     clientId,
     clientImportSource,
     clientInfo,

@@ -5,7 +5,7 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import { readScanCursor } from "../../framework/scan_options.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -42,18 +42,6 @@ const blessGet: CommandSpec = {
   keys: [keyAt(2, "RO")],
   arguments: [key("key")],
   handler: blessGetHandler,
-};
-
-const blessHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "8.12.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["keyspace"],
-  handler: helpHandler,
 };
 
 const blessScan: CommandSpec = {
@@ -102,7 +90,13 @@ export const bless: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "node" },
-  subcommands: [blessClear, blessGet, blessHelp, blessScan, blessSet],
+  subcommands: [
+    blessClear,
+    blessGet,
+    helpSpec("8.12.0", "generic", { acl: ["keyspace"] }),
+    blessScan,
+    blessSet,
+  ],
 };
 
 const FLAG = "NO-EVICT";

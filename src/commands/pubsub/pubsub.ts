@@ -1,7 +1,7 @@
 /** Channels and patterns that are subscribed to. */
 
 import type { Call } from "../../framework/call.ts";
-import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
+import { helpSpec, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
   type CommandFlag,
   type CommandSpec,
@@ -24,18 +24,6 @@ const channels: CommandSpec = {
   flags: FLAGS,
   arguments: [pattern("pattern", OPTIONAL)],
   handler: (call) => replyNames(call, "channels"),
-};
-
-const help: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "6.2.0",
-  group: "pubsub",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  traits: { scope: "node" },
-  handler: helpHandler,
 };
 
 const numpat: CommandSpec = {
@@ -98,7 +86,14 @@ export const pubsub: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "cluster" },
-  subcommands: [channels, help, numpat, numsub, shardchannels, shardnumsub],
+  subcommands: [
+    channels,
+    helpSpec("6.2.0", "pubsub", { traits: { scope: "node" } }),
+    numpat,
+    numsub,
+    shardchannels,
+    shardnumsub,
+  ],
 };
 
 function replyNames(call: Call, kind: "channels" | "shardChannels"): void {

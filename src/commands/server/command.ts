@@ -3,7 +3,7 @@
 import type { Call } from "../../framework/call.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   type CommandSpec,
   oneOf,
@@ -23,18 +23,6 @@ const commandCount: CommandSpec = {
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
   handler: commandCountHandler,
-};
-
-const commandHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale", "sentinel"],
-  acl: ["connection"],
-  handler: helpHandler,
 };
 
 const commandList: CommandSpec = {
@@ -74,7 +62,10 @@ export const command: CommandSpec = {
     commandDocs,
     commandGetkeys,
     commandGetkeysandflags,
-    commandHelp,
+    helpSpec("5.0.0", "server", {
+      flags: ["loading", "stale", "sentinel"],
+      acl: ["connection"],
+    }),
     commandInfo,
     commandList,
   ],

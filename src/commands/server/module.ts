@@ -1,22 +1,10 @@
 /** Modules: AiKv loads none, but has built in what some of them offer. */
 
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import { block, type CommandSpec, string } from "../../framework/spec.ts";
 import { replyModules } from "./_modules.ts";
 import { BUILT_IN_MODULES } from "../../types/derived.ts";
-
-/** `MODULE HELP` */
-const moduleHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  handler: helpHandler,
-};
 
 /** `MODULE LIST` */
 const moduleList: CommandSpec = {
@@ -95,7 +83,13 @@ export const module: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "node" },
-  subcommands: [moduleHelp, moduleList, moduleLoad, moduleLoadex, moduleUnload],
+  subcommands: [
+    helpSpec("5.0.0", "server"),
+    moduleList,
+    moduleLoad,
+    moduleLoadex,
+    moduleUnload,
+  ],
 };
 
 function moduleListHandler(call: Call): void {

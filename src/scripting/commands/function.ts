@@ -2,7 +2,7 @@
 
 import { fromBytes } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler, replyUnknownSubcommand } from "../../framework/help.ts";
+import { helpSpec, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
   type CommandSpec,
   oneOf,
@@ -62,18 +62,6 @@ const flush: CommandSpec = {
   ],
   traits: { scope: "cluster", forwarding: changingCode("shards") },
   handler: flushHandler,
-};
-
-const help: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "7.0.0",
-  group: "scripting",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["scripting"],
-  handler: helpHandler,
 };
 
 const kill: CommandSpec = {
@@ -185,7 +173,7 @@ export const functionCommand: CommandSpec = {
     deleteLibrary,
     dump,
     flush,
-    help,
+    helpSpec("7.0.0", "scripting", { acl: ["scripting"] }),
     kill,
     list,
     load,

@@ -1,7 +1,7 @@
 /** The cache of scripts. */
 
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import {
   type CommandSpec,
   MULTIPLE,
@@ -68,18 +68,6 @@ const flush: CommandSpec = {
   handler: flushHandler,
 };
 
-const help: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "scripting",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["scripting"],
-  handler: helpHandler,
-};
-
 const kill: CommandSpec = {
   name: "kill",
   summary: "Aborts the running script.",
@@ -140,7 +128,15 @@ export const script: CommandSpec = {
     inStream: { role: "nothing" },
     isLocalInTransaction: true,
   },
-  subcommands: [debug, exists, flush, help, kill, load, show],
+  subcommands: [
+    debug,
+    exists,
+    flush,
+    helpSpec("5.0.0", "scripting", { acl: ["scripting"] }),
+    kill,
+    load,
+    show,
+  ],
 };
 
 function debugHandler(call: Call): void {

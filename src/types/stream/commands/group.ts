@@ -3,10 +3,7 @@
 import { STREAM_READ_UNKNOWN, TYPE_STREAM } from "../../../core/mod.ts";
 import { ambiguityOf } from "../../../framework/ambiguity.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
-import {
-  helpHandler,
-  replyUnknownSubcommand,
-} from "../../../framework/help.ts";
+import { helpSpec, replyUnknownSubcommand } from "../../../framework/help.ts";
 import {
   type CommandSpec,
   integer,
@@ -94,18 +91,6 @@ const xgroupDestroy: CommandSpec = {
   handler: xgroupDestroyHandler,
 };
 
-const xgroupHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "stream",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["stream"],
-  handler: helpHandler,
-};
-
 const xgroupSetid: CommandSpec = {
   name: "setid",
   summary: "Changes the ID after which a group reads.",
@@ -145,7 +130,7 @@ export const xgroup: CommandSpec = {
     xgroupCreateconsumer,
     xgroupDelconsumer,
     xgroupDestroy,
-    xgroupHelp,
+    helpSpec("5.0.0", "stream", { acl: ["stream"] }),
     xgroupSetid,
   ],
 };

@@ -2,10 +2,7 @@
 
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
-import {
-  helpHandler,
-  replyUnknownSubcommand,
-} from "../../../framework/help.ts";
+import { helpSpec, replyUnknownSubcommand } from "../../../framework/help.ts";
 import {
   block,
   type CommandSpec,
@@ -57,18 +54,6 @@ const xinfoGroups: CommandSpec = {
   handler: xinfoGroupsHandler,
 };
 
-const xinfoHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "5.0.0",
-  group: "stream",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["stream"],
-  handler: helpHandler,
-};
-
 const xinfoStream: CommandSpec = {
   name: "stream",
   summary:
@@ -107,7 +92,12 @@ export const xinfo: CommandSpec = {
   arity: -2,
   flags: [],
   traits: { scope: "node" },
-  subcommands: [xinfoConsumers, xinfoGroups, xinfoHelp, xinfoStream],
+  subcommands: [
+    xinfoConsumers,
+    xinfoGroups,
+    helpSpec("5.0.0", "stream", { acl: ["stream"] }),
+    xinfoStream,
+  ],
 };
 
 /** The stream, which must be there; 0 after an error. */
