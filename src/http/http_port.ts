@@ -32,7 +32,6 @@ export interface HttpPortParts {
 const NOWHERE: HttpPlace = { hostname: "", port: 0 };
 const PROBLEM = "Unable to listen on this port. Check server logs.";
 
-/** See the top of the file. */
 export class HttpPort {
   readonly #parts: HttpPortParts;
   /** The server that listens now, and its place. */

@@ -20,7 +20,6 @@ interface AsyncWait {
     | { readonly async: true; readonly value: Promise<"ok" | "timed-out"> };
 }
 
-/** See the top of the file. */
 export class Bell {
   readonly #words: Int32Array<SharedArrayBuffer>;
 

@@ -57,7 +57,6 @@ export interface IoThreadParts extends LoopParts {
   warn(message: string): void;
 }
 
-/** See the top of the file. */
 export class IoThreads implements Network, Threads, Work {
   readonly #parts: IoThreadParts;
   readonly #memory: CommonMemory;

@@ -27,7 +27,6 @@ export interface SocketHost {
 const CLOSING_MS = 5000;
 const NOTHING = new Uint8Array(0);
 
-/** See the top of the file. */
 export class Socket {
   readonly #thread: SocketHost;
   readonly #stream: Stream;

@@ -36,7 +36,6 @@ export interface SocketThreadParts extends LoopParts {
   readonly line: Pick<WorkerLine, "send" | "listen">;
 }
 
-/** See the top of the file. */
 export class SocketThread implements SocketHost, Work {
   readonly side: Side;
   readonly #parts: SocketThreadParts;

@@ -44,7 +44,6 @@ interface Listening {
   isClosed: boolean;
 }
 
-/** See the top of the file. */
 export class ThreadListeners {
   readonly #network: MachineNetwork;
   /** By the threads' numbers. */

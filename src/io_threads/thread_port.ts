@@ -32,7 +32,6 @@ interface Told {
   readonly connection: number;
 }
 
-/** See the top of the file. */
 export class ThreadPort implements StreamHost {
   /** From 1 on. */
   readonly number: number;

@@ -55,7 +55,6 @@ function copy(
   else for (let i = 0; i < count; i++) to[at + i] = from[start + i];
 }
 
-/** See the top of the file. */
 export class ThreadStream implements Stream {
   readonly connection: number;
   readonly descriptor: number;

@@ -24,7 +24,6 @@ export interface Work {
   work(): void;
 }
 
-/** See the top of the file. */
 export class WorkLoop {
   readonly #parts: LoopParts;
   readonly #bell: Bell;

@@ -42,9 +42,11 @@ const SECURITY_HEADERS = {
   "cache-control": "no-store",
 };
 
+type ConsoleHost = Pick<Server, "clients" | "config" | "log">;
+
 /** The HTTP port of the web console. */
 export class ConsoleServer {
-  readonly #server: Server;
+  readonly #server: ConsoleHost;
   readonly #platform: Platform;
   readonly #files = new Map<
     string,
@@ -52,7 +54,7 @@ export class ConsoleServer {
   >();
   readonly #port: HttpPort;
 
-  constructor(server: Server, platform: Platform) {
+  constructor(server: ConsoleHost, platform: Platform) {
     this.#server = server;
     this.#platform = platform;
     this.#port = new HttpPort({

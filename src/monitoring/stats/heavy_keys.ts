@@ -15,7 +15,6 @@ interface Sum {
   readonly missed: number;
 }
 
-/** See the top of the file. */
 export class HeavyKeys {
   readonly #max: number;
   readonly #sums = new Map<string, Sum>();

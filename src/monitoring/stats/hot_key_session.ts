@@ -25,7 +25,6 @@ export interface RunningTotals {
   readonly systemSeconds: number;
 }
 
-/** See the top of the file. */
 export class HotKeySession {
   readonly options: HotKeyOptions;
   readonly byCpu: HeavyKeys;

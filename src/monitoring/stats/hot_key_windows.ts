@@ -9,7 +9,6 @@ export interface HotKey {
   readonly accessesASecond: number;
 }
 
-/** See the top of the file. */
 export class HotKeyWindows {
   /** `hotkeys-top-k`; 0: nothing is counted. */
   #count = 0;

@@ -36,13 +36,6 @@ export class Rate {
     for (const sample of this.#samples) sum += sample;
     return sum / SAMPLES;
   }
-
-  /** Forgets the samples; the counter starts at 0 again. */
-  reset(): void {
-    this.#samples.fill(0);
-    this.#lastMs = 0;
-    this.#lastCount = 0;
-  }
 }
 
 /** Bytes that came from a client, and went to it. */
@@ -57,8 +50,8 @@ export interface ClientTraffic {
   commandsBefore: number;
 }
 
-/** Counters of the server; those of CONFIG RESETSTAT are reset by `reset`. */
-export class ServerStats {
+/** The counters that CONFIG RESETSTAT replaces with new ones. */
+class Counters {
   connectionsReceived = 0;
   connectionsRejected = 0;
   commandsProcessed = 0;
@@ -73,8 +66,6 @@ export class ServerStats {
   /** Of replicas and masters, which the two before leave out. */
   replicationInputBytes = 0;
   replicationOutputBytes = 0;
-  /** Replicas that were sent all data, or what they lacked, and what could not be. */
-  readonly syncs = { full: 0, partial: 0, partialRefused: 0 };
   /** Snapshots that were saved to disk. */
   saves = 0;
   /** Saves and rewrites that were begun in the background: what Redis forks for. */
@@ -94,36 +85,13 @@ export class ServerStats {
   /** Milliseconds spent expiring keys in the background. */
   expireCycleMs = 0;
   expireTimeCapReached = 0;
-  /**
-   * Active defragmentation: the CPU percentage of the running pass, or 0; its start on
-   * the monotonic clock; and the duration of the passes that have ended.
-   */
-  readonly defrag = { percent: 0, sinceMs: 0, totalMs: 0 };
-  /** The core's counts of keys that had changed tier at the last CONFIG RESETSTAT. */
-  tierMovesAtReset = { promotions: 0, demotions: 0 };
-  readonly sanitizations = new Sanitizations();
   outputLimitDisconnections = 0;
   queryLimitDisconnections = 0;
-  /** Denials of access control. */
-  readonly denied = {
-    auth: 0,
-    "tls-cert": 0,
-    command: 0,
-    database: 0,
-    key: 0,
-    channel: 0,
-  };
   /** Errors by their first word, without the `-`. */
   readonly errors = new Map<string, number>();
-  /** That of the latest one. */
-  lastErrorCode = "";
-  /** Called once when there are too many codes, with those counted until then. */
-  onTooManyErrors: (codes: readonly string[]) => void = () => {};
   /** Runs of the background work, and what they took. */
   cronRuns = 0;
   cronMicroseconds = 0;
-  /** The most memory that was in use, and when that was seen. */
-  readonly memoryPeak = { bytes: 0, atMs: 0 };
   /** Processor time of the thread that runs the event loop. */
   loopCpuMicroseconds = 0;
   /** Time for which writers have done background work. */
@@ -138,6 +106,35 @@ export class ServerStats {
   readonly outputRate = new Rate();
   readonly replicationInputRate = new Rate();
   readonly replicationOutputRate = new Rate();
+}
+
+/** Counters and other figures of the server. */
+export class ServerStats extends Counters {
+  /** Replicas that were sent all data, or what they lacked, and what could not be. */
+  readonly syncs = { full: 0, partial: 0, partialRefused: 0 };
+  /**
+   * Active defragmentation: the CPU percentage of the running pass, or 0; its start on
+   * the monotonic clock; and the duration of the passes that have ended.
+   */
+  readonly defrag = { percent: 0, sinceMs: 0, totalMs: 0 };
+  /** The core's counts of keys that had changed tier at the last CONFIG RESETSTAT. */
+  tierMovesAtReset = { promotions: 0, demotions: 0 };
+  readonly sanitizations = new Sanitizations();
+  /** Denials of access control. */
+  readonly denied = {
+    auth: 0,
+    "tls-cert": 0,
+    command: 0,
+    database: 0,
+    key: 0,
+    channel: 0,
+  };
+  /** The code of the latest error. */
+  lastErrorCode = "";
+  /** Called once when there are too many codes, with those counted until then. */
+  onTooManyErrors: (codes: readonly string[]) => void = () => {};
+  /** The most memory that was in use, and when that was seen. */
+  readonly memoryPeak = { bytes: 0, atMs: 0 };
 
   /** The errors as they were before the first one since `markErrors`. */
   #marked: { replies: number; errors: Map<string, number> } | undefined =
@@ -250,47 +247,10 @@ export class ServerStats {
   }
 
   reset(): void {
-    this.connectionsReceived = 0;
-    this.connectionsRejected = 0;
-    this.commandsProcessed = 0;
-    this.laneCommands = 0;
-    this.detours.fill(0);
-    this.pipelines = 0;
-    this.pipelineCommands = 0;
-    this.netInputBytes = 0;
-    this.netOutputBytes = 0;
-    this.replicationInputBytes = 0;
-    this.replicationOutputBytes = 0;
+    Object.assign(this, new Counters());
     Object.assign(this.syncs, { full: 0, partial: 0, partialRefused: 0 });
-    this.saves = 0;
-    this.backgroundSaves = 0;
-    this.readsProcessed = 0;
-    this.writesProcessed = 0;
-    this.errorReplies = 0;
-    this.unexpectedErrors = 0;
-    this.evictedClients = 0;
-    this.evictedScripts = 0;
-    this.evictionExceededMs = 0;
-    this.evictionExceededSinceMs = undefined;
-    this.expireCycleMs = 0;
-    this.expireTimeCapReached = 0;
     this.defrag.totalMs = 0;
     this.sanitizations.reset();
-    this.outputLimitDisconnections = 0;
-    this.queryLimitDisconnections = 0;
-    this.cronRuns = 0;
-    this.cronMicroseconds = 0;
-    this.loopCpuMicroseconds = 0;
-    this.assistMicroseconds = 0;
-    this.loopDelays = new Histogram();
-    this.errors.clear();
-    this.commandRate.reset();
-    this.turnRate.reset();
-    this.busyRate.reset();
-    this.inputRate.reset();
-    this.outputRate.reset();
-    this.replicationInputRate.reset();
-    this.replicationOutputRate.reset();
   }
 }
 
@@ -356,9 +316,5 @@ export class CommandStats {
     for (let id = 0; id < this.figures.length; id++) {
       this.figures[id] = new CommandFigures();
     }
-  }
-
-  resetHistograms(id: number): void {
-    this.figures[id].histogram = undefined;
   }
 }

@@ -33,7 +33,6 @@ export interface Tracer {
   noteWork(name: TracedWork, milliseconds: number, error: unknown): void;
 }
 
-/** See the top of the file. */
 export class Trace {
   tracer: Tracer | undefined = undefined;
   readonly #clock: Pick<Clock, "monotonicMs">;

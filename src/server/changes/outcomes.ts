@@ -3,7 +3,6 @@
  * become visible when the script has succeeded, and never if it fails.
  */
 
-/** See the top of the file. */
 export class Outcomes {
   /** The outcomes that are held back, and between them the inverses for a rollback. */
   #waiting: ((() => void) | { undo(): void })[] = [];

@@ -86,7 +86,6 @@ function keyArray(keys: readonly string[]): string {
   return `*${keys.length}\r\n${keys.map(bulk).join("")}`;
 }
 
-/** See the top of the file. */
 export class Tracking implements TrackingControl, KeyListener {
   readonly isSelective = true;
   /** The client whose command is being looked at or run. */

@@ -12,34 +12,21 @@ import {
   BACKLOG_BYTES_MAX,
   CLIENT_BACKLOG_BYTES_MAX,
 } from "../../base/limits.ts";
+import { ByteTally } from "./byte_tally.ts";
 
-/** Decides who may go on without having read. */
-export class Backlog {
+/** Decides who may go on without having read, and counts the replies of those who do. */
+export class Backlog extends ByteTally {
   readonly #hasRoom: () => boolean;
-  /** Bytes waiting for each client that went on. */
-  readonly #waiting = new Map<object, number>();
-  #total = 0;
 
   constructor(hasRoom: () => boolean) {
+    super();
     this.#hasRoom = hasRoom;
   }
 
   /** Whether a client for which `bytes` of replies wait may go on. */
   admits(owner: object, bytes: number): boolean {
     this.remove(owner);
-    if (
-      bytes > CLIENT_BACKLOG_BYTES_MAX ||
-      this.#total + bytes > BACKLOG_BYTES_MAX || !this.#hasRoom()
-    ) return false;
-    this.#waiting.set(owner, bytes);
-    this.#total += bytes;
-    return true;
-  }
-
-  /** The client has read all, or is gone. */
-  remove(owner: object): void {
-    if (this.#waiting.size === 0) return;
-    this.#total -= this.#waiting.get(owner) ?? 0;
-    this.#waiting.delete(owner);
+    return bytes <= CLIENT_BACKLOG_BYTES_MAX && this.#hasRoom() &&
+      this.put(owner, bytes, BACKLOG_BYTES_MAX);
   }
 }

@@ -23,8 +23,9 @@ import {
   someCommand,
   someKey,
 } from "../execution/queued_commands.ts";
+import { ByteTally } from "./byte_tally.ts";
 import type { ClientEviction } from "./client_eviction.ts";
-import { type Holder, StallWatch, UnreadMessages } from "./stalled_clients.ts";
+import { type Holder, StallWatch } from "./stalled_clients.ts";
 
 /** The time for which a debtor that waits for another node keeps the next one waiting. */
 export const OVERDRAFT_MS = 1000;
@@ -63,11 +64,8 @@ export class BufferRoom {
   };
   /** The bytes of replies that end a client's turn. */
   turnBytes: number = OUTPUT_STALL_BYTES;
-  readonly unreadMessages: UnreadMessages = new UnreadMessages(
-    () => this.bytesMax,
-    (client) =>
-      this.#clientEviction.evict(client, "is far behind with its messages"),
-  );
+  /** The messages of the subscribers, monitors and tracking clients that are far behind. */
+  readonly unreadMessages: ByteTally = new ByteTally();
   readonly #services: Services;
   readonly #clientEviction: ClientEviction;
   readonly #users: () => RoomUsers;
@@ -221,6 +219,14 @@ export class BufferRoom {
     if (id >= 0) this.#longRepliers.add(id);
     this.#watch(true);
     this.#limitTurns();
+  }
+
+  /** Publishers never wait. So if unread messages exceed the room, a client with more than the mean is closed. */
+  noteUnread(client: Client, bytes: number): void {
+    const unread = this.unreadMessages;
+    unread.put(client, bytes);
+    if (bytes < unread.meanBytes || unread.totalBytes <= this.bytesMax) return;
+    this.#clientEviction.evict(client, "is far behind with its messages");
   }
 
   /** Notices what no event reports: stalled clients, and memory that others have freed. */

@@ -6,7 +6,6 @@ import type {
 } from "../../monitoring/stats/stats.ts";
 import type { Stream } from "../../base/interfaces.ts";
 
-/** See the top of the file. */
 export class DirectOutput {
   readonly #stream: Stream;
   readonly #stats: ServerStats;

@@ -6,7 +6,6 @@
 
 import type { Stream } from "../../base/interfaces.ts";
 
-/** See the top of the file. */
 export class EarlyClients {
   readonly #accept: (stream: Stream) => void;
   #waiting: Stream[] | undefined = [];

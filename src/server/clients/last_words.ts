@@ -6,7 +6,6 @@ import { writeAll } from "../../base/write_all.ts";
 
 const encoder = new TextEncoder();
 
-/** See the top of the file. */
 export class LastWords {
   #count = 0;
 

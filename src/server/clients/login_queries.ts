@@ -10,27 +10,14 @@ import {
   LOGIN_QUERIES_BYTES_MAX,
   LOGIN_QUERY_BYTES_FREE,
 } from "../../base/limits.ts";
+import { ByteTally } from "./byte_tally.ts";
 
-/** Limits the memory of those queries together. */
-export class LoginQueries {
-  /** Bytes of the queries that are not short. */
-  readonly #held = new Map<object, number>();
-  #total = 0;
-
+/** Limits the memory of those queries together. It counts the ones that are not short. */
+export class LoginQueries extends ByteTally {
   /** Whether the query of a client may become so long; forgets it if it may not. */
   admits(owner: object, bytes: number): boolean {
     this.remove(owner);
-    if (bytes <= LOGIN_QUERY_BYTES_FREE) return true;
-    if (this.#total + bytes > LOGIN_QUERIES_BYTES_MAX) return false;
-    this.#held.set(owner, bytes);
-    this.#total += bytes;
-    return true;
-  }
-
-  /** The client has logged in, or is gone. */
-  remove(owner: object): void {
-    if (this.#held.size === 0) return;
-    this.#total -= this.#held.get(owner) ?? 0;
-    this.#held.delete(owner);
+    return bytes <= LOGIN_QUERY_BYTES_FREE ||
+      this.put(owner, bytes, LOGIN_QUERIES_BYTES_MAX);
   }
 }

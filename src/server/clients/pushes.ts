@@ -28,7 +28,6 @@ export interface PushTarget {
   sendPushesSoon(): void;
 }
 
-/** See the top of the file. */
 export class Pushes {
   readonly #core: Core;
   readonly #target: PushTarget;

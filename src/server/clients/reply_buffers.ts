@@ -41,7 +41,6 @@ export interface OutputSizes {
   readonly peak: number;
 }
 
-/** See the top of the file. */
 export function replyBuffersOf(sizes: OutputSizes): ReplyBuffers {
   const { capacity, sending, waiting, peak } = sizes;
   const isShort = waiting <= REPLY_BUFFER_BYTES;

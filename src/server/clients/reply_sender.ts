@@ -436,7 +436,7 @@ export class ReplySender implements HeldConnection, PushTarget {
       bytes += length / users;
     }
     if (bytes < LONG_BUFFER_BYTES) return;
-    this.#parts.bufferRoom.unreadMessages.note(this.client, Math.ceil(bytes));
+    this.#parts.bufferRoom.noteUnread(this.client, Math.ceil(bytes));
   }
 
   /** Stalls the client's commands if this turn has written much; true if the turn is to end. */

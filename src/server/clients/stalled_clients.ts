@@ -1,7 +1,4 @@
-/**
- * Disconnects the clients that backpressure cannot bound: those that keep transient memory
- * without reading or sending, and those that fall behind with messages, whose publishers never wait.
- */
+/** Finds the clients that keep transient memory without reading or sending. */
 
 import type { Client } from "../../framework/client.ts";
 
@@ -52,34 +49,5 @@ export class StallWatch<One extends Holder> {
 
   forget(): void {
     if (this.#progress.size > 0) this.#progress.clear();
-  }
-}
-
-/** Keeps the messages that subscribers, monitors and tracking clients have yet to read within a bound. */
-export class UnreadMessages {
-  readonly #bytesMax: () => number;
-  readonly #evict: (client: Client) => void;
-  readonly #unread = new Map<Client, number>();
-  #totalBytes = 0;
-
-  constructor(bytesMax: () => number, evict: (client: Client) => void) {
-    this.#bytesMax = bytesMax;
-    this.#evict = evict;
-  }
-
-  /** A client is behind by so many bytes. Closes it if all are too far behind, and it is not among the less so. */
-  note(client: Client, bytes: number): void {
-    this.remove(client);
-    this.#unread.set(client, bytes);
-    this.#totalBytes += bytes;
-    const isBehind = bytes * this.#unread.size >= this.#totalBytes;
-    if (isBehind && this.#totalBytes > this.#bytesMax()) this.#evict(client);
-  }
-
-  /** The client has caught up, or is gone. */
-  remove(client: Client): void {
-    if (this.#unread.size === 0) return;
-    this.#totalBytes -= this.#unread.get(client) ?? 0;
-    this.#unread.delete(client);
   }
 }

@@ -17,7 +17,6 @@ const BYTES_PER_BYTE = { names: 2, settings: 4, code: 20 };
 /** Only the last hundreds of EVAL's scripts are kept, so shorter ones never fill the heap. */
 const SHORT_BYTES = 1024 * 1024;
 
-/** See the top of the file. */
 export class HeapDemand {
   readonly #core: Core;
   readonly #room: HeapRoom;

@@ -20,7 +20,6 @@ export interface Heap {
   collectGarbage(): void;
 }
 
-/** See the top of the file. */
 export class HeapRoom {
   readonly #heap: Heap;
   readonly #clock: Clock;

@@ -3,7 +3,6 @@ import type { Clock } from "../../../../src/base/interfaces.ts";
 import { BufferPeaks } from "../../../../src/monitoring/stats/buffer_peaks.ts";
 import {
   CommandStats,
-  Rate,
   ServerStats,
 } from "../../../../src/monitoring/stats/stats.ts";
 import { WallClock } from "../../../../src/monitoring/stats/wall_clock.ts";
@@ -55,10 +54,13 @@ Deno.test("the time above maxmemory is counted from its first to its last moment
 });
 
 Deno.test("a rate is the mean of sixteen samples, and not negative after a reset", () => {
-  const rate = new Rate();
-  for (let i = 0; i <= 16; i++) rate.sample(1000 + i * 100, i * 10);
-  assert.equal(rate.perSecond, 100);
-  rate.reset();
+  const stats = new ServerStats();
+  for (let i = 0; i <= 16; i++) {
+    stats.commandRate.sample(1000 + i * 100, i * 10);
+  }
+  assert.equal(stats.commandRate.perSecond, 100);
+  stats.reset();
+  const rate = stats.commandRate;
   assert.equal(rate.perSecond, 0);
   rate.sample(5000, 1);
   rate.sample(5100, 17);
