@@ -8,7 +8,7 @@
 import { sortWords, wordAt } from "../arrays";
 import { PLAN_AND, PLAN_NOT, PLAN_OR } from "../constants";
 import { Cursor } from "../cursor";
-import { addEffort } from "../effort";
+import { addEffort, effort } from "../effort";
 import { unpack } from "../postings";
 import { LISTED, setBitIf, windowClear, windowList } from "../window";
 import { Node, PLAN_TERM, Query, TermNode } from "./plan";
@@ -16,11 +16,20 @@ import { Node, PLAN_TERM, Query, TermNode } from "./plan";
 /** A query that needs more for the positions in one document fails. */
 const POSITION_BYTES_MAX: u64 = 256 << 20;
 
+/** So does one that needs more comparisons to give each child a word of its own in one document. */
+const ASSIGNMENT_STEPS_MAX: u32 = 1 << 26;
+
 /** The ascending positions of a child that have not been passed, as offsets into the scratch area. */
 @unmanaged
 export class Run {
   at: u32;
   end: u32;
+  /** The position that is assigned to the child. */
+  taken: u32;
+  /** `assign` has reached these runs, in the order of their `next`, each from its `claimant`. */
+  next: Run;
+  /** The run that could take this one's position. */
+  claimant: Run;
 }
 
 // @ts-ignore: decorator
@@ -89,7 +98,7 @@ export function isWithinSlop(query: Query, node: Node, offset: u32): bool {
   if (count < 2) return true;
   const spanMax = <u64>node.slop + count - 1;
   const scratch = query.workspace.scratch;
-  return node.isInOrder ? hasOrderedSpan(scratch, count, spanMax) : hasSpan(scratch, count, spanMax);
+  return node.isInOrder ? hasOrderedSpan(scratch, count, spanMax) : hasSpan(query, count, spanMax);
 }
 
 /** Whether an intersection is of two terms in order, as most phrases are. */
@@ -168,8 +177,12 @@ function hasOrderedSpan(scratch: u32, count: u32, spanMax: u64): bool {
   return false;
 }
 
-/** Whether one position of each run, not all of them the same, fits in a span. */
-function hasSpan(scratch: u32, count: u32, spanMax: u64): bool {
+/** Whether one position of each run, all of them different, fits in a span. */
+function hasSpan(query: Query, count: u32, spanMax: u64): bool {
+  if (query.hasTooManyPositions) return false;
+  const scratch = query.workspace.scratch;
+  const startEffort = effort;
+  let triedFirst: i64 = -1;
   while (true) {
     let lowest = runAt(scratch, 0);
     let greatest: u32 = 0;
@@ -179,21 +192,58 @@ function hasSpan(scratch: u32, count: u32, spanMax: u64): bool {
       if (position < load<u32>(scratch + lowest.at)) lowest = run;
       greatest = max(greatest, position);
     }
-    const span = greatest - load<u32>(scratch + lowest.at);
-    if (span == 0 ? hasLaterPosition(scratch, count, greatest, spanMax) : <u64>span <= spanMax) return true;
+    const first = load<u32>(scratch + lowest.at);
+    if (<u64>(greatest - first) <= spanMax && <i64>first != triedFirst) {
+      triedFirst = first;
+      let assigned: u32 = 0;
+      while (assign(query, assigned, spanMax + first, startEffort)) if (++assigned == count) return true;
+      if (query.hasTooManyPositions) return false;
+    }
     if ((lowest.at += 4) == lowest.end) return false;
   }
 }
 
-/** Whether a run has a position after the one at which all of them are, within a span. */
-function hasLaterPosition(scratch: u32, count: u32, position: u32, spanMax: u64): bool {
-  for (let i: u32 = 0; i < count; i++) {
-    const run = runAt(scratch, i);
-    let at = run.at;
-    while (at < run.end && load<u32>(scratch + at) == position) at += 4;
-    if (at < run.end && <u64>(load<u32>(scratch + at) - position) <= spanMax) return true;
+/**
+ * Gives the run at `index` a position up to `last` that no earlier run has, and returns whether
+ * there is one. Earlier runs may move to other positions for that: this is the breadth-first
+ * search for an augmenting path of a bipartite matching.
+ */
+function assign(query: Query, index: u32, last: u64, startEffort: u32): bool {
+  const scratch = query.workspace.scratch;
+  const root = runAt(scratch, index);
+  for (let i: u32 = 0; i <= index; i++) runAt(scratch, i).claimant = runAt(scratch, i).next = changetype<Run>(0);
+  let tail = root;
+  for (let run = root; run; run = run.next) {
+    for (let at = run.at; at < run.end && <u64>load<u32>(scratch + at) <= last; at += 4) {
+      const position = load<u32>(scratch + at);
+      let i: u32 = 0;
+      while (i < index && runAt(scratch, i).taken != position) i++;
+      addEffort(1 + i);
+      if (effort - startEffort > ASSIGNMENT_STEPS_MAX) {
+        query.hasTooManyPositions = query.isOutOfMemory = true;
+        return false;
+      }
+      if (i == index) {
+        take(run, position);
+        return true;
+      }
+      const owner = runAt(scratch, i);
+      if (owner.claimant) continue;
+      owner.claimant = run;
+      tail.next = owner;
+      tail = owner;
+    }
   }
   return false;
+}
+
+/** A run takes a free position, its claimant takes the one that it leaves, and so on. */
+function take(run: Run, position: u32): void {
+  for (; run; run = run.claimant) {
+    const left = run.taken;
+    run.taken = position;
+    position = left;
+  }
 }
 
 /**

@@ -9,6 +9,19 @@ import { toVectorRange } from "./vectors.ts";
 
 const NOTHING: QueryNode = { kind: "none", weight: 1 };
 
+/**
+ * The operands that must be near each other. The parser nests some adjacent words, as
+ * RediSearch does, and one word of such a group must not stand for all of them.
+ */
+function operandsOf({ children, fields }: GroupSyntax): Syntax[] {
+  return children.flatMap((child) =>
+    child.kind === "and" && child.fields === fields &&
+      (child.weight ?? child.slop ?? child.isInOrder) === undefined
+      ? operandsOf(child)
+      : [child]
+  );
+}
+
 export function lower(root: Syntax, options: QueryOptions): QueryNode {
   const { schema, inFields, affixBytesMin = AFFIX_BYTES_MIN } = options;
   const allowed = inFields?.length
@@ -21,24 +34,20 @@ export function lower(root: Syntax, options: QueryOptions): QueryNode {
     (kind !== "prefix" && kind !== "suffix" && kind !== "infix");
 
   const intersection = (node: GroupSyntax, weight: number): QueryNode => {
-    const children = node.children.map(visit);
+    const isPhrase = node.kind === "phrase";
+    const hasPositions = !omits(schema, "NOOFFSETS");
+    const slop = !hasPositions
+      ? undefined
+      : isPhrase
+      ? 0
+      : [node.slop, options.slop].find((slop = -1) => slop >= 0);
+    const isInOrder = hasPositions &&
+      (isPhrase || !!node.isInOrder || !!options.inOrder);
+    const isNear = slop !== undefined || isInOrder;
+    const children = (isNear ? operandsOf(node) : node.children).map(visit);
     if (children.length === 1) {
       return { ...children[0], weight: weight * children[0].weight };
     }
-    if (omits(schema, "NOOFFSETS")) {
-      return {
-        kind: "and",
-        weight,
-        children,
-        slop: undefined,
-        isInOrder: false,
-      };
-    }
-    const isPhrase = node.kind === "phrase";
-    const slop = isPhrase
-      ? 0
-      : [node.slop, options.slop].find((slop = -1) => slop >= 0);
-    const isInOrder = isPhrase || !!node.isInOrder || !!options.inOrder;
     return { kind: "and", weight, children, slop, isInOrder };
   };
 

@@ -71,7 +71,7 @@ function isNear(
   if (span - (lists.length - 1) > (node.slop ?? Infinity)) return false;
   return node.isInOrder
     ? chosen.every((position, at) => at === 0 || position > chosen[at - 1])
-    : span > 0;
+    : new Set(chosen).size === chosen.length;
 }
 
 interface Occurrences {
