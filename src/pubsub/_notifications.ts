@@ -47,6 +47,30 @@ function withLength(text: string): string {
   return `${text.length}:${text}`;
 }
 
+/** The key that a notification is about. Other nodes send nothing but its channel and message. */
+export function subjectOf(
+  channel: string,
+  message: string,
+): { readonly db: number; readonly key: string } {
+  const [prefix, kind, digits] = /^__(\w+)@(\d+)__:/.exec(channel)!;
+  const db = Number(digits);
+  const name = channel.slice(prefix.length);
+  switch (kind) {
+    case "keyevent":
+      return { db, key: message };
+    case "subkeyevent": {
+      const start = message.indexOf(":") + 1;
+      return { db, key: message.slice(start, start + parseInt(message)) };
+    }
+    case "subkeyspaceitem":
+      return { db, key: name.slice(0, name.indexOf("\n")) };
+    case "subkeyspaceevent":
+      return { db, key: name.slice(name.indexOf("|") + 1) };
+    default:
+      return { db, key: name };
+  }
+}
+
 /** Publishes what happens to keys. Listens only while somebody would hear of it. */
 export class Notifications implements EventListener {
   readonly #keyspace: EventSource;

@@ -63,6 +63,11 @@ export class Subscriptions {
 export interface Subscriber {
   /** 2 or 3. */
   readonly protocol: number;
+  /** It gets notifications only of the keys that it may know of. */
+  readonly user: {
+    readonly runsEverything: boolean;
+    visibleKeys(db: number): ((key: string) => boolean) | undefined;
+  };
   /** Undefined while there are none; PubSub keeps it. */
   subscriptions: Subscriptions | undefined;
   /** Adds a message's bytes to its output, and leaves that selected. */

@@ -11,6 +11,7 @@ import { fromBytes } from "../base/byte_string.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { Envelope, type SubscriberFilter } from "./_envelope.ts";
+import { subjectOf } from "./_notifications.ts";
 import {
   type Subscriber,
   type SubscriptionKind,
@@ -63,7 +64,7 @@ function leavingMessage(protocol: number, name: string, count: number): string {
     `$${name.length}\r\n${name}\r\n:${count}\r\n`;
 }
 
-/** See the top of the file. */
+/** The subscriptions of one server, and the delivery to them. */
 export class PubSub {
   /** While set, messages are not delivered but handed to this, to be delivered later. */
   hold: ((deliver: () => void) => void) | undefined = undefined;
@@ -77,6 +78,13 @@ export class PubSub {
     this.relay?.covers(client) === true;
   readonly #isUncovered: SubscriberFilter = (client) =>
     !this.#isCovered(client);
+  readonly #hearsRelayed: SubscriberFilter = (client) =>
+    this.#isCovered(client) && this.#mayKnowKey(client);
+  readonly #hearsLocal: SubscriberFilter = (client) =>
+    !this.#isCovered(client) && this.#mayKnowKey(client);
+  /** The text that is being announced. */
+  #channel = "";
+  #message = "";
   readonly #core: Core;
   readonly #hashSeed: number;
   readonly #envelope: Envelope;
@@ -346,7 +354,8 @@ export class PubSub {
     if (receivers === 0) return 0;
     const channel = this.#core.text(channelPtr, channelLength);
     const message = this.#core.text(messagePtr, messageLength);
-    this.hold!(() => this.announce(channel, message));
+    const filter = this.#filter;
+    this.hold!(() => this.#deliver("channel", channel, message, filter));
     return receivers;
   }
 
@@ -381,7 +390,7 @@ export class PubSub {
     const subscribers = this.#shardChannels.get(name) ?? NOBODY;
     if (this.hold !== undefined) {
       const message = this.#core.text(messagePtr, messageLength);
-      this.hold(() => this.#announceShard(name, message));
+      this.hold(() => this.#deliver("shard", name, message, undefined));
       return subscribers.size;
     }
     const selected = x.outputSelected();
@@ -440,16 +449,20 @@ export class PubSub {
 
   /** Delivers an event of the relay to the subscribers that it covers. */
   deliverRelayed(audience: Audience, channel: string, message: string): void {
-    this.#deliverNow(audience, channel, message, this.#isCovered);
+    const filter = audience === "shard" ? this.#isCovered : this.#hearsRelayed;
+    this.#deliverNow(audience, channel, message, filter);
   }
 
   /** Delivers a keyspace notification to the subscribers that the relay does not cover. */
   notify(channel: string, message: string): void {
-    if (this.relay === undefined) return this.announce(channel, message);
-    if (this.hold !== undefined) {
-      return this.hold(() => this.notify(channel, message));
-    }
-    this.#deliverNow("channel", channel, message, this.#isUncovered);
+    this.#deliver("channel", channel, message, this.#hearsLocal);
+  }
+
+  /** Whether a subscriber's user has a pattern for the key of the notification that is being announced. */
+  #mayKnowKey({ user }: Subscriber): boolean {
+    if (user.runsEverything) return true;
+    const { db, key } = subjectOf(this.#channel, this.#message);
+    return user.visibleKeys(db)?.(key) ?? true;
   }
 
   /** A script that is suspended meanwhile must not hold the message, or roll it back. */
@@ -461,10 +474,7 @@ export class PubSub {
   ): void {
     const { hold } = this;
     this.hold = undefined;
-    this.#filter = filter;
-    if (audience === "shard") this.#announceShard(channel, message);
-    else this.announce(channel, message);
-    this.#filter = undefined;
+    this.#deliver(audience, channel, message, filter);
     this.hold = hold;
   }
 
@@ -472,27 +482,30 @@ export class PubSub {
    * `publish` for byte strings. What finds no memory is not delivered: whoever
    * tells of something that has happened cannot take it back.
    */
-  announce(channel: string, message: string): void {
-    if (this.#patterns.size === 0 && !this.#channels.has(channel)) return;
-    this.#announce(channel, message, (...parts) => this.publish(...parts));
-  }
-
-  #announceShard(channel: string, message: string): void {
-    this.#announce(channel, message, (...parts) => this.publishShard(...parts));
-  }
-
-  #announce(
+  #deliver(
+    audience: Audience,
     channel: string,
     message: string,
-    publish: PubSub["publish"],
+    filter: SubscriberFilter | undefined,
   ): void {
+    const isShard = audience === "shard";
+    const isUnheard = this.#patterns.size === 0 && !this.#channels.has(channel);
+    if (isUnheard && !isShard) return;
     const ptr = this.#put(channel + message);
     if (ptr === 0) return;
     const messagePtr = (ptr + channel.length) | 0;
+    this.#filter = filter;
+    this.#channel = channel;
+    this.#message = message;
     try {
-      publish(ptr, channel.length, messagePtr, message.length);
+      if (isShard) {
+        this.publishShard(ptr, channel.length, messagePtr, message.length);
+      } else this.publish(ptr, channel.length, messagePtr, message.length);
     } catch (error) {
       if (!(error instanceof OutOfMemory)) throw error;
+    } finally {
+      this.#filter = undefined;
+      this.#channel = this.#message = "";
     }
   }
 

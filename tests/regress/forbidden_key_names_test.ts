@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { simulate } from "../_support/simulation/mod.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
-import { run } from "../unit/search/catalog/_server.ts";
+import { pairs, run } from "../unit/search/catalog/_server.ts";
 
 const keysOf = (prefix) =>
   Array.from({ length: 1200 }, (_, index) => `${prefix}:${index}`).sort();
@@ -73,4 +73,66 @@ Deno.test("broadcast tracking names only the user's keys", () =>
     await run(server, "SET b:1 v");
     await run(server, "MSET a:1 v b:2 v");
     assert.deepEqual(await user.reply(), ["invalidate", ["a:1"]]);
+  }));
+
+for (const settings of ["", "cluster-forward yes"]) {
+  Deno.test(`notifications name only the user's keys: ${settings}`, () =>
+    simulate(async (world) => {
+      const [server] = settings === ""
+        ? [await world.start("server")]
+        : await startCluster(world, 2, settings);
+      await run(server, "CONFIG SET notify-keyspace-events KESTIVh");
+      const user = await userWith(server, "~a:* &*");
+      const admin = await server.connect();
+      for (const client of [user, admin]) await run(client, "PSUBSCRIBE *");
+      const script = "redis.call('HSET',KEYS[1],'a:f','v')";
+      // They are on both shards, and some look like a separator and a permitted name.
+      const forbidden = ["b:1", "b:2", "b:3", "b:4", "b|a:1", "b__:a:1"];
+      const own = ["a:1", "a:2", "a:3", "a:4"];
+      for (const key of [...forbidden, ...own]) {
+        await server.call("HSET", key, "a:f", "v");
+        await server.call("EVAL", script, 1, key);
+      }
+      await world.run(1000);
+      const heardBy = async (client) => {
+        client.post("PING");
+        const heard = [];
+        for (let reply; (reply = await client.reply())[0] === "pmessage";) {
+          heard.push(reply.slice(2).join(" "));
+        }
+        return heard.sort();
+      };
+      const all = await heardBy(admin);
+      assert.equal(all.length, 2 * 6 * (forbidden.length + own.length));
+      assert.deepEqual(
+        await heardBy(user),
+        all.filter((text) => !forbidden.some((key) => text.includes(key))),
+      );
+    }));
+}
+
+Deno.test("TS.INFO names only the user's series", () =>
+  simulate(async (world) => {
+    const server = await world.start("server");
+    for (const key of ["a:raw", "a:1", "b:1", "b:raw", "a:2"]) {
+      await run(server, `TS.CREATE ${key}`);
+    }
+    for (const link of ["a:raw a:1", "a:raw b:1", "b:raw a:2"]) {
+      await run(server, `TS.CREATERULE ${link} AGGREGATION avg 10`);
+    }
+    const linksOf = (client) =>
+      Promise.all(["a:raw", "a:1", "a:2"].map(async (key) => {
+        const { sourceKey, rules } = pairs(await run(client, `TS.INFO ${key}`));
+        return [sourceKey, ...rules.map(([name]) => name)];
+      }));
+    assert.deepEqual(await linksOf(server), [
+      [null, "a:1", "b:1"],
+      ["a:raw"],
+      ["b:raw"],
+    ]);
+    assert.deepEqual(await linksOf(await userWith(server, "~a:*")), [
+      [null, "a:1"],
+      ["a:raw"],
+      [null],
+    ]);
   }));

@@ -85,12 +85,13 @@ export function sourceOf(call: Call, entry: number): Link | undefined {
 
 /** The keys at the other ends of a series' intact links. */
 export function linkedSeries(call: Call, entry: number): string[] {
-  const { core, x } = call;
   const source = sourceOf(call, entry);
   return [...source ? [source] : [], ...destinationsOf(call, entry)]
-    .filter(isIntact).map(({ other }) =>
-      core.text(x.entryKey(other), x.entryKeyLength(other))
-    );
+    .filter(isIntact).map(({ other }) => keyOf(call, other));
+}
+
+export function keyOf({ core, x }: Call, entry: number): string {
+  return core.text(x.entryKey(entry), x.entryKeyLength(entry));
 }
 
 /** Sends a keyspace event for an entry's key. */

@@ -10,7 +10,13 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { aggregatorOfNumber } from "../aggregators.ts";
-import { destinationsOf, isIntact, type Link, sourceOf } from "../links.ts";
+import {
+  destinationsOf,
+  isIntact,
+  keyOf,
+  type Link,
+  sourceOf,
+} from "../links.ts";
 import { labelsOf, readText, replyLabels, settingsOf } from "../settings.ts";
 import { needSeries } from "./_series.ts";
 
@@ -89,8 +95,12 @@ function infoHandler(call: Call): void {
   if (call.argc > 3) return reply.error(wrongArityOf(call.entry));
   const entry = needSeries(call, call.lookupRead(1));
   if (entry === undefined) return;
-  const isCompaction = sourceOf(call, entry) !== undefined;
-  const links = destinationsOf(call, entry).filter(isIntact);
+  const isVisible = call.client.user.visibleKeys(call.db);
+  const isShown = (link: Link | undefined): boolean =>
+    link !== undefined && isIntact(link) &&
+    (isVisible?.(keyOf(call, link.other)) ?? true);
+  const isCompaction = isShown(sourceOf(call, entry));
+  const links = destinationsOf(call, entry).filter(isShown);
   const { retentionMs, chunkSize, policy, ignoreMs, ignoreValue } = settingsOf(
     x,
     entry,
