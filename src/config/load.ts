@@ -54,6 +54,8 @@ const IGNORED_DIRECTIVES: ReadonlyMap<string, number> = new Map([
   ["list-max-ziplist-value", 2],
   ["lua-replicate-commands", 2],
   ["events-per-io-thread", 2],
+  // AiKv's own, which CONFIG REWRITE may have stored.
+  ["json-cache-size", 2],
 ]);
 
 const BAD_DIRECTIVE = "Bad directive or wrong number of arguments";
@@ -182,7 +184,7 @@ export class Loader {
 
   #loadDirective(name: string, args: readonly string[]): string | null {
     if (IGNORED_DIRECTIVES.get(name) === args.length + 1) {
-      return this.#ignore(name, "It is also obsolete in Redis or Valkey.");
+      return this.#ignore(name, "It is obsolete.");
     }
     if (isBundledModuleOption(name) && args.length >= 1) {
       return this.#ignore(name, "AiKv does not load modules.");

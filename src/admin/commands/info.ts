@@ -154,10 +154,6 @@ function writeKeyspace(out: InfoOutput, services: Services): void {
 /** JSON documents in memory, which other servers may not be able to take over. */
 function writeJson(out: InfoOutput, { json }: Services): void {
   out.field("json_documents", json.count);
-  // These are obsolete.
-  out.field("json_expanded_documents", 0);
-  out.field("json_expanded_bytes", 0);
-  out.field("json_expansions", 0);
 }
 
 /** The fields of some sections, named in lower case; all values are byte strings. */

@@ -140,7 +140,6 @@ function writeLimits(
   out.field("aikv_maxmemory_effective_human", humanBytes(effective));
   out.field("aikv_system_memory_limit", capacity.systemBytes);
   out.field("aikv_free_pages_bytes", capacity.heapFreeBytes);
-  out.field("aikv_json_memory", 0);
   out.field("aikv_json_maxmemory", capacity.jsonBytesMax);
 }
 

@@ -68,11 +68,6 @@ function addLimitMetrics(
     capacity.heapFreeBytes,
   );
   text.gauge(
-    "aikv_json_memory_bytes",
-    "Obsolete, and always 0.",
-    0,
-  );
-  text.gauge(
     "aikv_json_memory_limit_bytes",
     "Maximum bytes of the JavaScript heap for the values of one JSON command.",
     capacity.jsonBytesMax,

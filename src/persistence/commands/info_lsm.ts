@@ -120,7 +120,6 @@ export function figureLines(
     ["budget_data", Math.round(figures.budget.data)],
     ["budget_search_indexes", Math.round(figures.budget.searchIndexes)],
     ["budget_queries", Math.round(figures.budget.queries)],
-    ["budget_json_trees", 0],
     ["page_cached_pages", figures.pages.cachedPages],
     ["page_cached_bytes", figures.pages.cachedBytes],
     ["page_swap_bytes", figures.pages.swapBytes],

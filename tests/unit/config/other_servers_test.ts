@@ -20,7 +20,7 @@ Deno.test("every option without effect that a file names is reported", () => {
     [
       "Option 'rdb-version-check' has no effect: AiKv reads the same RDB versions with either value.",
       "Option 'extended-redis-compatibility' has no effect: AiKv always identifies as Redis.",
-      "Option 'events-per-io-thread' has no effect: It is also obsolete in Redis or Valkey.",
+      "Option 'events-per-io-thread' has no effect: It is obsolete.",
       "Options 'lookahead', 'mptcp' have no effect: See docs/reference/options.md for the reasons.",
     ],
   );

@@ -36,13 +36,6 @@ Deno.test("a document takes about the size of its text, also while it is edited"
   }
 });
 
-Deno.test("the options and fields of the cache of trees are still accepted", async () => {
-  const node = await LocalNode.start({ "json-cache-size": "1mb" });
-  node.run("JSON.SET", "k", "$", records(1));
-  assert.match(node.run("INFO", "json"), /json_expanded_documents:0/);
-  assert.equal(node.run("CONFIG", "GET", "json-cache-size")[1], "1048576");
-});
-
 Deno.test("every other element of a long array is deleted by one command", async () => {
   const node = await LocalNode.start();
   node.run("JSON.SET", "k", "$", `[${times(100_000, (i) => i % 2)}]`);
