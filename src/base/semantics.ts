@@ -28,6 +28,15 @@ export const SIGNATURE = `${AIKV_VERSION}:${SEMANTICS}`;
 /** The field of an RDB header that holds the signature, in the base of a log. */
 export const SIGNATURE_AUX = "aikv-signature";
 
+/**
+ * What `JSON.DEL` of a document's last member does on the server that a stream or a log comes
+ * from. Redis 8 deletes the key; older ones and Valkey keep it. AiKv propagates neither as such.
+ */
+export type EmptiedJson = "deleted" | "kept";
+
+/** The field of an RDB header in which a replica passes that on. */
+export const EMPTIED_JSON_AUX = "emptied-json";
+
 /** The choice between the first release's meaning of a command and the present one. */
 export interface Ambiguity {
   /** Whether the first release's applies. */

@@ -89,13 +89,13 @@ for (const storage of ["appendonly yes", "storage-engine lsm"]) {
       const relay = await master.connect();
       await run(relay, "REPLCONF capa relay");
       await run(relay, `JSON.MSET old $ [1] new $ [1] n $ ${MAX}`);
-      await run(relay, "JSON.DEL old $[0]");
+      await refuses(relay, "JSON.DEL old $[0]", /cannot tell whether/);
       await run(relay, "JSON.NUMINCRBY n $ 1");
       await run(master, "JSON.DEL new $[0]");
       await run(master, "WAIT 1 0");
       const check = async (server) =>
         assert.deepEqual(await run(server, "JSON.MGET old new n ."), [
-          "[]",
+          "[1]",
           null,
           MIN,
         ]);

@@ -1,5 +1,6 @@
 /** The process: its end, its figures, and switches for DEBUG. */
 
+import type { EmptiedJson } from "../../base/semantics.ts";
 import type { BufferPeaks } from "../../monitoring/stats/buffer_peaks.ts";
 
 export type { ProcessFigures } from "../../base/platform.ts";
@@ -66,6 +67,8 @@ export interface ServerState {
   unsignedLog: UnsignedLog | undefined;
   /** Present while a log is loaded: the semantics of its commands (src/base/semantics.ts). */
   logSemantics?: number;
+  /** What holds for the log that is being loaded or for the master's stream, if that is known. */
+  emptiedJson?: EmptiedJson;
   /** A script has been suspended, or runs on after it was: others may only wait. */
   isScriptBusy: boolean;
   /** Expired keys stay until the master removes them. */

@@ -586,8 +586,11 @@ export class AppendOnly implements CheckpointLog {
   ): Generator<number, LoadResult> {
     const { core, clock } = this.#server;
     const followProvenance = (): void => {
-      this.#server.state.unsignedLog = provenance.unsigned;
-      this.#server.state.logSemantics = provenance.semantics;
+      const { state } = this.#server;
+      state.unsignedLog = provenance.unsigned;
+      state.logSemantics = provenance.semantics;
+      // AiKv logs the deletion of a key as such, whoever wrote the base.
+      if (provenance.isSigned) state.emptiedJson = undefined;
     };
     followProvenance();
     const stateLines = new StateLines();

@@ -186,6 +186,7 @@ export class RdbLoading {
 
   /** The databases hold what has been loaded: the ledger, search and the observers continue from the file's state. */
   restoreState(load: RdbLoad): void {
+    this.#server.state.emptiedJson = load.emptiedJson;
     this.#storage.ledger.load(load.ledger);
     this.#storage.catalog.load(load.catalog);
     this.#server.observers.restore(load.observerState ?? [], load.expiredKeys);

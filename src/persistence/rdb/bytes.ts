@@ -8,7 +8,12 @@ import {
   OPCODE_RESIZEDB,
   OPCODE_SELECTDB,
 } from "../../core/mod.ts";
-import { SIGNATURE, SIGNATURE_AUX } from "../../base/semantics.ts";
+import {
+  EMPTIED_JSON_AUX,
+  type EmptiedJson,
+  SIGNATURE,
+  SIGNATURE_AUX,
+} from "../../base/semantics.ts";
 import { REDIS_VERSION } from "../../base/version.ts";
 import { piecesOf } from "../snapshots/observer_state.ts";
 import type { RdbForm } from "../snapshots/snapshot.ts";
@@ -34,6 +39,8 @@ export interface ReplicationPosition {
   readonly offset: number;
   /** Database that the stream has selected; -1 where it says so again itself. */
   readonly db: number;
+  /** Absent if it is not known of this history. */
+  readonly emptiedJson?: EmptiedJson;
 }
 
 /** Contents of a file's header. */
@@ -123,6 +130,8 @@ export function headerBytes(header: RdbHeader): Uint8Array<ArrayBuffer> {
     bytes.aux("repl-stream-db", replication.db)
       .aux("repl-id", replication.id)
       .aux("repl-offset", replication.offset);
+    const { emptiedJson } = replication;
+    if (emptiedJson !== undefined) bytes.aux(EMPTIED_JSON_AUX, emptiedJson);
   }
   bytes.aux("aof-base", header.isAofBase ? 1 : 0);
   if (header.isAofBase) bytes.aux(SIGNATURE_AUX, SIGNATURE);

@@ -6,6 +6,7 @@
 import { concatenated } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { ModuleData } from "../../base/rdb_names.ts";
+import { EMPTIED_JSON_AUX, type EmptiedJson } from "../../base/semantics.ts";
 import {
   type Core,
   lastProblemText,
@@ -65,6 +66,8 @@ const EMPTY_STRING = Uint8Array.of(0);
 const ID_LENGTH = 40;
 /** The last version we know everything of, and the first that has a checksum. */
 const VERSION_CHECKSUM_MIN = 5;
+/** AiKv calls itself Redis 8 too, but in files of a lower version. */
+const VERSION_REDIS_8_MIN = 12;
 /** Keys of nothing that the log names. */
 const EMPTY_LOGGED_MAX = 10;
 const RECOUNTED_LOGGED_MAX = 10;
@@ -171,6 +174,7 @@ export class RdbLoad {
   #recounted = 0;
   #usedMemoryBytes = 0;
   #isAofBase = false;
+  #emptiedJson: EmptiedJson | undefined = undefined;
   readonly #ledgerPieces: Uint8Array[] = [];
   readonly #catalogPieces: Uint8Array[] = [];
   readonly #searchData: ModuleData[] = [];
@@ -224,9 +228,14 @@ export class RdbLoad {
   /** Where in the history of changes the data stand, as the file tells. */
   get position(): ReplicationPosition | undefined {
     const { id, offset, db } = this.#replication;
-    return id === undefined || offset === undefined
-      ? undefined
-      : { id, offset, db };
+    if (id === undefined || offset === undefined) return undefined;
+    const emptiedJson = this.#emptiedJson;
+    return { id, offset, db, ...emptiedJson && { emptiedJson } };
+  }
+
+  /** Undefined if the file is AiKv's and does not tell. */
+  get emptiedJson(): EmptiedJson | undefined {
+    return this.#emptiedJson;
   }
 
   /** After the last step: the state of key observers; empty if the file has none. */
@@ -481,6 +490,13 @@ export class RdbLoad {
     if (name.startsWith("%")) log("notice", `RDB '${name}': ${value}`);
     else if (name === "redis-ver" || name === "valkey-ver") {
       log("notice", `Loading RDB produced by version ${value}`);
+      if (name === "valkey-ver" || parseInt(value) < 8) {
+        this.#emptiedJson = "kept";
+      } else if (this.#version >= VERSION_REDIS_8_MIN) {
+        this.#emptiedJson = "deleted";
+      }
+    } else if (name === EMPTIED_JSON_AUX) {
+      if (value === "deleted" || value === "kept") this.#emptiedJson = value;
     } else if (name === "ctime") {
       log("verbose", `RDB created at Unix time ${value}`);
     } else if (name === "used-mem") {

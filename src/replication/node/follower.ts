@@ -458,6 +458,8 @@ export class Follower implements Copy {
     if (id !== undefined && id !== stream.history.id) {
       this.#log.notice(`Master replication ID changed to ${id}`);
       stream.history.branch(id, stream.offset);
+      // The new master may be another kind of server.
+      this.#server.state.emptiedJson = undefined;
       // They are to learn the new name, and can go on at once.
       this.#replicas.disconnectAll();
     }

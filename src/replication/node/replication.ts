@@ -247,7 +247,9 @@ export class Replication implements Replicator {
       isReplica && this.output.offset > 0;
     if (!isCounted || position === undefined) return undefined;
     const { db } = isReplica ? this.follower : this.output;
-    return { id: position.id, offset: position.offset, db };
+    const { emptiedJson } = this.#server.state;
+    const { id, offset } = position;
+    return { id, offset, db, ...emptiedJson && { emptiedJson } };
   }
 
   /** Nobody knows what streams have that are on disk only. */
@@ -478,6 +480,7 @@ export class Replication implements Replicator {
   start(position: ReplicationPosition | undefined): void {
     const stream = this.output;
     this.follower.guard.start();
+    this.#server.state.emptiedJson = position?.emptiedJson;
     // Some versions of Redis write -1 where the position is not to be trusted.
     if (position === undefined || position.db < 0) {
       if (this.master === undefined) stream.close();

@@ -11,15 +11,14 @@ export const EXPORT_FORMAT = option.oneOf(
   { since: "aikv" },
 );
 
-const CACHE_SIZE = option.number(
-  "json-cache-size",
-  32n * 1024n * 1024n,
-  [0n, BigInt(Number.MAX_SAFE_INTEGER)],
-  "Obsolete, and has no effect: documents are read and edited as they are stored, without a cache.",
-  { form: "memory", since: "aikv", scope: "machine" },
+export const KEEP_EMPTIED = option.bool(
+  "json-keep-emptied",
+  false,
+  "A replica that does not know whether its master deletes a document with its last member keeps it, and does not resynchronize. `aikv-backup` sets this to replay an archive.",
+  { since: "aikv", isHidden: true },
 );
 
-export const JSON_OPTIONS = [EXPORT_FORMAT, CACHE_SIZE] as const;
+export const JSON_OPTIONS = [EXPORT_FORMAT, KEEP_EMPTIED] as const;
 
 /** Passes the options to the core, now and after each change. */
 export function followJsonOptions(config: Config, x: Exports): void {

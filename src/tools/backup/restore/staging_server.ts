@@ -45,6 +45,8 @@ export class StagingServer {
       ...settings.lines,
       ...[`replicaof ${LOOPBACK} ${port}`, `masterauth ${password}`],
       "repl-timeout 1000000",
+      // An archive cannot be asked for a full resync.
+      "json-keep-emptied yes",
       // The restore names what is skipped, and exits as incomplete.
       "rdb-skip-unsupported-module-data yes",
     ];

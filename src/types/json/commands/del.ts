@@ -27,7 +27,8 @@ import {
   pathAt,
   pathText,
 } from "./_documents.ts";
-import { replying } from "./_errors.ts";
+import { JsonError, replying } from "./_errors.ts";
+import { KEEP_EMPTIED } from "../options.ts";
 
 const DEL = {
   summary: "Removes the matched values, or the key for the root path.",
@@ -81,15 +82,39 @@ function delHandler(call: Call): void {
     deleted = json.edit(db, entry, (edit) => {
       const { root } = edit.document;
       const nodes = path.find(root, edit.work);
-      // Logs of all releases agree that only the root path deletes the key.
-      deletesKey = hasAllChildren(nodes, root) && !call.isPropagated;
+      if (!hasAllChildren(nodes, root)) return edit.removeNodes(nodes);
+      deletesKey = deletesEmptied(call);
+      // Either outcome is propagated in words that all servers take alike.
+      const empty = Array.isArray(root) ? "[]" : "{}";
+      call.rewrite(
+        deletesKey
+          ? call.effectArgs(0, 2)
+          : ["JSON.SET", call.effectArg(1), "$", empty],
+      );
       return deletesKey ? childCount(root) : edit.removeNodes(nodes);
     });
-    if (deletesKey) call.rewrite(call.effectArgs(0, 2));
   }
   if (deletesKey) call.keyspace.need(call.x.deleteEntry(db, entry));
   if (deleted > 0) call.notify("module", "json.del", 1);
   call.reply.integer(deleted);
+}
+
+/**
+ * Whether a document goes with its last member. A propagated command must do what it did
+ * at its origin. If that is unknown it fails, so that a replica resynchronizes and
+ * `aikv-follow` copies the key.
+ */
+function deletesEmptied(call: Call): boolean {
+  if (!call.isPropagated) return true;
+  const { config, state } = call.services;
+  if (call.isReplay) {
+    if (state.emptiedJson !== undefined) return state.emptiedJson === "deleted";
+    const isLog = state.logSemantics !== undefined;
+    if (isLog || config.of([KEEP_EMPTIED]).values.jsonKeepEmptied) return false;
+  }
+  throw new JsonError(
+    "ERR cannot tell whether the master keeps a document that JSON.DEL empties",
+  );
 }
 
 /** What semantics 2 made of the root path behind a U+FEFF. */

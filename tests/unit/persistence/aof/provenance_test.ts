@@ -211,3 +211,23 @@ Deno.test("a library of a log may take as long to load as it takes", async () =>
   client.stream.push(encodeCommand(["FUNCTION", "LOAD", "REPLACE", code]));
   assert.match(await client.receive(), /timeout/);
 });
+
+Deno.test("an emptied document goes in a log of Redis 8, and stays in all others", async () => {
+  const cases = [
+    { base: rdb("0012", "8.0.0"), parts: [], exists: 0 },
+    { base: rdb("0012", "8.0.0"), parts: ["#AIKV:0.6.0:2\r\n"], exists: 1 },
+    { base: rdb("0012", "7.4.0"), parts: [], exists: 1 },
+    { base: rdb("0010", "8.8.0"), parts: [], exists: 1 },
+    { base: "", parts: [], exists: 1 },
+  ];
+  for (const { base, parts, exists } of cases) {
+    const { client } = await started(
+      logOf(base, ...parts, ["JSON.SET", "j", "$", "[1]"], [
+        "JSON.DEL",
+        "j",
+        "$[0]",
+      ]),
+    );
+    assert.equal(await client.send("EXISTS j"), `:${exists}\r\n`);
+  }
+});
