@@ -54,7 +54,7 @@ export {
   resizeBuffer as resize,
   usableSize,
 } from "./base/memory";
-export { memoryCounted, memoryTemporary, replyRoomBytes, resizeTemporary, temporaryLimits } from "./base/temporary";
+export { memoryCounted, memoryTemporary, replyRoomBytes, resizeTemporary, temporaryLimits, workBegin, workEnd } from "./base/temporary";
 export { keyWeight } from "./keyspace/key_weight";
 export { snapshotSetReading } from "./keyspace/snapshot_reading";
 export { memoryFailAfter } from "./base/memory_faults";

@@ -106,6 +106,11 @@ let usedPeak: u64 = 0;
 /** Bytes of the runs that are RUN_TEMPORARY. */
 export let temporaryBytes: u64 = 0;
 
+/** The used memory, without temporary buffers, at which a command's work fails (temporary.ts). */
+let workCeiling: u64 = u64.MAX_VALUE;
+/** Whether an allocation has failed for that. */
+let hasHitCeiling: bool = false;
+
 /** Must be called once before anything else. Calling it again is an error. */
 export function memoryInit(): void {
   const base = (<u32>__heap_base + 63) & ~63;
@@ -189,6 +194,26 @@ export function memoryUncap(): u32 {
 
 export function memoryRecap(pages: u32): void {
   cappedPages = pages;
+}
+
+/** Sets the ceiling of a command's work, and returns the previous one. */
+export function memorySwapCeiling(bytes: u64): u64 {
+  const previous = workCeiling;
+  workCeiling = bytes;
+  return previous;
+}
+
+/** Whether the ceiling has made an allocation fail since this was last called. */
+export function memoryTakeCeilingHit(): bool {
+  const hasHit = hasHitCeiling;
+  hasHitCeiling = false;
+  return hasHit;
+}
+
+function isBelowCeiling(pages: u32): bool {
+  if (reserveOpen || used - temporaryBytes + (<u64>pages << PAGE_SHIFT) <= workCeiling) return true;
+  hasHitCeiling = true;
+  return false;
 }
 
 /** Bytes of the heap that data may take. */
@@ -335,6 +360,7 @@ function growFor(pages: u32): bool {
 
 /** A run of `pages` pages; 0 where there is no room left. */
 function takePages(pages: u32): u32 {
+  if (!isBelowCeiling(pages)) return 0;
   let page = takeRun(pages);
   if (page == 0 && emptySlabs != 0) {
     releaseEmptySlabs();
@@ -593,7 +619,7 @@ export function usableSize(ptr: u32): u32 {
 function runExtend(page: u32, have: u32, want: u32): bool {
   const after = page + have;
   const more = want - have;
-  if (!isBelowCap(page + want)) return false;
+  if (!isBelowCap(page + want) || !isBelowCeiling(more)) return false;
   if (after == wilderness) {
     if (!growFor(more)) return false;
     wilderness += more;

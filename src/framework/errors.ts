@@ -15,6 +15,8 @@ export const OUT_OF_MEMORY =
   "OOM command not allowed when used memory > 'maxmemory'.";
 export const REPLY_TOO_LARGE =
   "OOM the reply is too large for the free memory, ask for less at a time";
+export const WORK_TOO_LARGE =
+  "OOM the command needs more working memory than is free, use it on less data";
 export const TOO_MANY_COLD_KEYS =
   "OOM the values of the command's keys do not fit in memory together, use fewer keys at a time";
 export const OUT_OF_DISK =

@@ -8,6 +8,7 @@ import { type Core, TYPE_JSON } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
 import { writeCbor } from "./cbor.ts";
 import { type JsonDocument, JsonEdit } from "./edit.ts";
+import { roundArrays, type Rounding } from "./float_formats.ts";
 import { addInput, type InputRules, parseBytes, takeInput } from "./input.ts";
 import {
   DOCUMENT_DEPTH_MAX,
@@ -142,9 +143,22 @@ export class JsonDocuments {
     return this.#keep(parseBytes(this.#core, this.#written(write), rules));
   }
 
-  /** The document whose canonical text a callback writes. @throws OutOfMemory */
-  compose(write: Write): NewDocument {
-    return this.#keep(textOf(this.#core, this.#written(write)));
+  /** A new document with `FPHA` applied. @throws OutOfMemory, JsonLimitError */
+  rounded({ text }: NewDocument, round: Rounding): NewDocument {
+    const [source, target] = [this.#view(text), this.#view(text)];
+    this.work.allowSteps(source.length);
+    try {
+      roundArrays(source, target, round);
+      return this.#keep(this.#core.x.jsonTextRetain(target.text));
+    } finally {
+      target.close();
+    }
+  }
+
+  /** The text of a new document, in bytes of its own. */
+  copyOfNew({ text }: NewDocument): Uint8Array {
+    const document = this.#view(text);
+    return document.copy(0, document.length);
   }
 
   #written(write: Write): Uint8Array {
@@ -158,7 +172,8 @@ export class JsonDocuments {
 
   /** @throws OutOfMemory */
   documentOf(value: JsonValue): NewDocument {
-    return this.compose((writer) => writer.value(value));
+    const bytes = this.#written((writer) => writer.value(value));
+    return this.#keep(textOf(this.#core, bytes));
   }
 
   #keep(text: number): NewDocument {

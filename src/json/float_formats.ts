@@ -3,10 +3,18 @@
  * number is the double of the same value.
  */
 
-import { fromDouble, toDouble } from "./number.ts";
-import type { JsonWriter } from "./serialize.ts";
-import { isContainer, isNumber, JsonObject, type JsonValue } from "./value.ts";
-import { elementsOf, forReadingWhole } from "./view.ts";
+import { toBytes } from "../base/byte_string.ts";
+import { formatNumber, fromDouble, toDouble } from "./number.ts";
+import {
+  CLOSE_BRACKET,
+  COMMA,
+  MINUS,
+  OPEN_BRACKET,
+  QUOTE,
+  ZERO,
+} from "./syntax.ts";
+import type { TextDocument } from "./text/document.ts";
+import type { JsonNumber } from "./value.ts";
 
 /** Rounds to the nearest value of a format, ties to even; infinite if it is out of range. */
 export type Rounding = (value: number) => number;
@@ -76,40 +84,47 @@ function narrow(
   return Math.sign(single) * (size > max ? Infinity : size);
 }
 
+/** Numbers that are replaced by one edit. */
+const EDITED_NUMBERS_MAX = 1024;
+
 /**
- * Writes a value, and rounds the numbers that each array within it begins with, as RedisJSON
- * does for `FPHA`. The rounding throws if one is out of range.
+ * Rounds the numbers that each array begins with, as RedisJSON does for `FPHA`. It reads one
+ * view of a text and edits another. The rounding throws if a number is out of range.
  */
-export function writeRounded(
-  writer: JsonWriter,
-  value: JsonValue,
+export function roundArrays(
+  source: TextDocument,
+  target: TextDocument,
   round: Rounding,
 ): void {
-  if (!isContainer(value)) return writer.value(value);
-  const container = forReadingWhole(value);
-  if (container instanceof JsonObject) {
-    let count = 0;
-    writer.syntax("{");
-    container.forEach((key, member) => {
-      if (count++ > 0) writer.syntax(",");
-      writer.value(key);
-      writer.syntax(":");
-      writeRounded(writer, member, round);
-    });
-    return writer.syntax("}");
-  }
-  const elementAt = elementsOf(container);
-  let isLeading = true;
-  writer.syntax("[");
-  for (let i = 0, { length } = container; i < length; i++) {
-    if (i > 0) writer.syntax(",");
-    const element = elementAt(i);
-    if (isLeading && isNumber(element)) {
-      writer.value(fromDouble(round(toDouble(element))));
-    } else {
-      isLeading = false;
-      writeRounded(writer, element, round);
+  const { length } = source;
+  let isLeading = false;
+  for (let at = 0; at < length;) {
+    const start = at;
+    const texts: string[] = [];
+    while (isLeading && texts.length < EDITED_NUMBERS_MAX) {
+      const end = elementNumberEnd(source, at);
+      isLeading = end > at && source.byteAt(end) === COMMA;
+      if (end === at) break;
+      const value = toDouble(source.parse(at, end) as JsonNumber);
+      texts.push(formatNumber(fromDouble(round(value))));
+      at = end + 1;
     }
+    if (texts.length > 0) {
+      const shift = target.length - length;
+      target.splice(start + shift, at - 1 + shift, toBytes(texts.join()));
+      continue;
+    }
+    const byte = source.byteAt(at);
+    isLeading = byte === OPEN_BRACKET;
+    at = byte === QUOTE ? source.stringEnd(at) : at + 1;
   }
-  writer.syntax("]");
+}
+
+/** The end of the number at an offset in an array, or the offset if none is there. */
+function elementNumberEnd(text: TextDocument, start: number): number {
+  let byte = text.byteAt(start);
+  if (byte !== MINUS && (byte < ZERO || byte > ZERO + 9)) return start;
+  let at = start;
+  while (byte !== COMMA && byte !== CLOSE_BRACKET) byte = text.byteAt(++at);
+  return at;
 }

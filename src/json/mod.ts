@@ -8,12 +8,7 @@ export {
   type JsonLocation,
 } from "./edit.ts";
 export { JsonDocuments, type NewDocument } from "./documents.ts";
-export {
-  asPrinted,
-  FLOAT_FORMATS,
-  type Rounding,
-  writeRounded,
-} from "./float_formats.ts";
+export { asPrinted, FLOAT_FORMATS, type Rounding } from "./float_formats.ts";
 export {
   calculate,
   exactResult,

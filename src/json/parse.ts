@@ -13,10 +13,10 @@ import {
   OPEN_BRACE,
   OPEN_BRACKET,
   QUOTE,
+  ZERO,
 } from "./syntax.ts";
 import { JsonObject, type JsonValue } from "./value.ts";
 
-const ZERO = 0x30;
 /** Longest string that is put together here: a call of the decoder costs as much as 200 bytes. */
 const SHORT_STRING_BYTES_MAX = 192;
 /** Longest string that is put together character by character. */

@@ -88,6 +88,9 @@ export class OutOfMemory extends Error {
   }
 }
 
+/** Thrown by a command that exceeds its bound before it has changed anything; the message is the reply. */
+export class WorkTooLarge extends Error {}
+
 /** Databases, keys and their expiry. */
 export class Keyspace {
   readonly core: Core;
@@ -650,7 +653,8 @@ function heardBy(
 /** Whether an error is one that a fetch throws, after which the server continues. */
 export function isFetchFailure(error: unknown): error is Error {
   return error instanceof StoreUnreadable || error instanceof OutOfMemory ||
-    error instanceof FetchWouldBlock || isCodeUnavailable(error);
+    error instanceof FetchWouldBlock || error instanceof WorkTooLarge ||
+    isCodeUnavailable(error);
 }
 
 /** The error of a PAGE_* code. Only the LSM store has corrupt pages. */

@@ -1,6 +1,7 @@
 /** The handler that `HSCAN`, `SSCAN` and `ZSCAN` share. */
 
 import type { Exports } from "../core/mod.ts";
+import { boundedWork } from "../framework/bounded_work.ts";
 import { type Call, WRONG } from "../framework/call.ts";
 import {
   ELEMENT_CURSOR_BITS,
@@ -43,9 +44,12 @@ export function scanElements(call: Call, scan: ElementScan): void {
   const options = readScanOptions(call, 3, scan.optionFlags);
   if (options === undefined) return;
   const { pattern, count, isBare } = options;
-  const next = scan.run(x, entry, cursor, count);
-  // A full scan must return every element, so none may be left out.
-  if (x.emittedWasLost() !== 0) throw new OutOfMemory();
+  const next = boundedWork(call, () => {
+    const next = scan.run(x, entry, cursor, count);
+    // A full scan must return every element, so none may be left out.
+    if (x.emittedWasLost() !== 0) throw new OutOfMemory();
+    return next;
+  });
   reply.array(2);
   reply.text(String(next));
   const ptr = pattern === 0 ? 0 : call.argPtr(pattern);

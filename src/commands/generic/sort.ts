@@ -9,6 +9,7 @@ import {
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import { allOrNone } from "../../framework/all_or_none.ts";
 import { needRounded } from "../../framework/integers.ts";
+import { boundedWork } from "../../framework/bounded_work.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { optionPositions } from "../../framework/key_positions.ts";
@@ -227,8 +228,11 @@ function sortHandler(call: Call, mayStore: boolean): void {
     options.by = undefined;
   }
   try {
-    if (entry !== 0 && !x.sortLoad(entry)) throw new OutOfMemory();
-    if (!options.isUnsorted && !arrange(call, options)) {
+    const isSorted = boundedWork(call, () => {
+      if (entry !== 0 && !x.sortLoad(entry)) throw new OutOfMemory();
+      return options.isUnsorted || arrange(call, options);
+    });
+    if (!isSorted) {
       return call.reply.error(
         "ERR One or more scores can't be converted into double",
       );
@@ -351,7 +355,7 @@ function storePlaces(
     const old = keyspace.typeOf(keyspace.lookupWrite(db, keyPtr, keyLength));
     if (!x.framePush()) throw new OutOfMemory();
     try {
-      fillFrame(call, options, places);
+      boundedWork(call, () => fillFrame(call, options, places));
       replaceByList(call, keyPtr, keyLength, count);
     } finally {
       x.framePop();

@@ -12,7 +12,7 @@ import { parseStored } from "../parse.ts";
 import { exceeded } from "../problems.ts";
 import { COMPACT, JsonWriter } from "../serialize.ts";
 import { type NewValue, Span } from "../span.ts";
-import { BACKSLASH, QUOTE } from "../syntax.ts";
+import { BACKSLASH, QUOTE, ZERO } from "../syntax.ts";
 import type { JsonValue } from "../value.ts";
 import type { JsonWork } from "../work.ts";
 import { type Container, type Text, viewAt } from "./members.ts";
@@ -23,7 +23,6 @@ const HEAP_BYTES_PER_BYTE = 2;
 const SAFE_DIGITS = 15;
 /** With its quotes. V8 would keep a longer one as a list of its parts. */
 const SHORT_STRING_BYTES_MAX = 14;
-const ZERO = 0x30;
 
 const NOTHING = new Uint8Array(0);
 const writer = new JsonWriter(TEXT_BYTES_MAX);

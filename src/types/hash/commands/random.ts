@@ -1,6 +1,7 @@
 /** Drawing fields of hashes at random. */
 
 import { isReplyCut, writeDraws } from "../../../framework/long_reply.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   block,
@@ -109,5 +110,10 @@ function replyDistinct(
   const wanted = Math.min(Number(count), total);
   call.reply.array(hasValues && x.replyProtocol() === 2 ? wanted * 2 : wanted);
   if (wanted === 1) x.hashRandomMany(entry, 1, hasValues);
-  else call.keyspace.need(x.hashRandomDistinct(entry, wanted, hasValues));
+  else {
+    boundedWork(
+      call,
+      () => call.keyspace.need(x.hashRandomDistinct(entry, wanted, hasValues)),
+    );
+  }
 }

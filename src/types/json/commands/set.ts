@@ -16,7 +16,6 @@ import {
   type Span,
   withRoot,
   writeBson,
-  writeRounded,
 } from "../../../json/mod.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
@@ -236,15 +235,17 @@ function givenDocument(call: Call, options: SetOptions): NewDocument {
     )
     : documentAt(call, 3);
   if (floatFormat !== undefined) {
-    const value = json.spanOf(document).toValue();
-    const round = roundingOf(call, floatFormat);
-    document = json.compose((writer) => writeRounded(writer, value, round));
+    document = json.rounded(document, roundingOf(call, floatFormat));
   }
   if (isReplay || !effects.isRecording) return document;
+  // The text is copied twice on its way into the effect.
+  if (2 * json.spanOf(document).length > json.work.bytesLeft) {
+    throw new JsonError(errors.WORK_TOO_LARGE);
+  }
   call.rewrite([
     call.entry.fullName.toUpperCase(),
     ...call.effectArgs(1, 2),
-    json.copyOfText(json.spanOf(document)),
+    json.copyOfNew(document),
     ...condition === undefined ? [] : [condition.toUpperCase()],
   ]);
   call.translate();

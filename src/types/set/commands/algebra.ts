@@ -1,6 +1,7 @@
 /** Unions, intersections and differences. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
@@ -111,7 +112,7 @@ export const sdiffstore: CommandSpec = {
 
 function sunionHandler(call: Call): void {
   if (gather(call, 1, call.argc) === undefined) return;
-  if (!call.x.setUnionReply()) throw new OutOfMemory();
+  boundedWork(call, () => call.keyspace.need(call.x.setUnionReply()));
 }
 
 function sinterHandler(call: Call): void {
@@ -123,7 +124,7 @@ function sinterHandler(call: Call): void {
 
 function sdiffHandler(call: Call): void {
   if (gather(call, 1, call.argc) === undefined) return;
-  if (!call.x.setDiffReply()) throw new OutOfMemory();
+  boundedWork(call, () => call.keyspace.need(call.x.setDiffReply()));
 }
 
 function sunionstoreHandler(call: Call): void {

@@ -2,6 +2,7 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { roundedInteger } from "../../../framework/integers.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -111,9 +112,12 @@ function readRequest(call: Call, mayApproximate = false): Request | undefined {
   return { end, limit, isApproximate };
 }
 
-function replyCount(call: Call, members: number): void {
-  if (members < 0) throw new OutOfMemory();
-  call.reply.integer(members);
+function replyCount(call: Call, count: () => number): void {
+  boundedWork(call, () => {
+    const members = count();
+    if (members < 0) throw new OutOfMemory();
+    call.reply.integer(members);
+  });
 }
 
 function sintercardHandler(call: Call): void {
@@ -130,15 +134,15 @@ function sunioncardHandler(call: Call): void {
   if (request === undefined) return;
   const { end, limit, isApproximate } = request;
   if (gather(call, 2, end) === undefined) return;
-  const members = isApproximate
-    ? x.setUnionEstimate(limit)
-    : x.setUnionCount(limit);
-  replyCount(call, members);
+  replyCount(
+    call,
+    () => isApproximate ? x.setUnionEstimate(limit) : x.setUnionCount(limit),
+  );
 }
 
 function sdiffcardHandler(call: Call): void {
   const request = readRequest(call);
   if (request === undefined) return;
   if (gather(call, 2, request.end) === undefined) return;
-  replyCount(call, call.x.setDiffCount(request.limit));
+  replyCount(call, () => call.x.setDiffCount(request.limit));
 }

@@ -6,6 +6,7 @@ import {
   needRoundedNegatable,
   roundedInteger,
 } from "../../../framework/integers.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -135,7 +136,10 @@ function srandmemberSome(call: Call): void {
   if (count < 0) {
     writeDraws(call, -count, () => x.setRandomReply(entry, -count));
   } else if (count >= x.setCard(entry) >>> 0) x.setMembersReply(entry, 1);
-  else if (!x.setRandomDistinctReply(entry, count)) {
-    throw new OutOfMemory();
+  else {
+    boundedWork(
+      call,
+      () => call.keyspace.need(x.setRandomDistinctReply(entry, count)),
+    );
   }
 }

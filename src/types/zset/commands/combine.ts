@@ -9,6 +9,7 @@ import {
 } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { needRounded } from "../../../framework/integers.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -322,13 +323,17 @@ function combine(call: Call, form: CombineForm): void {
     call.reply.integer(x.combineCommon(limit) >>> 0);
     return;
   }
-  keyspace.need(
-    x.combineRun(form.operation, options.aggregate, form.isStore ? 1 : 0),
-  );
+  const run = (): number =>
+    keyspace.need(
+      x.combineRun(form.operation, options.aggregate, form.isStore ? 1 : 0),
+    );
   if (form.isStore) {
+    // It builds nothing but the new value.
+    run();
     if (AGGREGATES[options.aggregate] === "count") call.translate();
     store(call);
   } else {
+    boundedWork(call, run);
     x.combineReply(options.withScores ? RANGE_SCORES : 0);
     x.combineFree();
   }

@@ -22,6 +22,8 @@ const DRAWN_AT_ONCE = 1000;
 
 /** Draws that hit a member drawn before are rare while so many times as many are left. */
 const SPARSE = 3;
+/** More draws are not remembered in a set, which would take 40 bytes of V8's heap for each. */
+const DRAWN_SET_MAX = 250_000;
 
 /** `ZRANDMEMBER` */
 export const zrandmember: CommandSpec = {
@@ -149,7 +151,7 @@ function replyDistinct(
     return;
   }
   replyHeader(call, count, flags);
-  if (count * SPARSE < length) {
+  if (count * SPARSE < length && count <= DRAWN_SET_MAX) {
     const drawn = new Set<number>();
     while (drawn.size < count) drawn.add(drawBelow(call, length));
     for (const rank of drawn) x.zrangeReply(entry, rank, 1, flags | RANGE_BARE);

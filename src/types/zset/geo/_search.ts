@@ -2,6 +2,7 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { needRounded } from "../../../framework/integers.ts";
+import { boundedWork } from "../../../framework/bounded_work.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -67,7 +68,7 @@ export function search(call: Call, form: SearchForm): void {
     return;
   }
   try {
-    const found = find(call, entry, options);
+    const found = boundedWork(call, () => find(call, entry, options));
     if (options.destination !== 0) store(call, form, entry, options, found);
     else replyFound(call, entry, options, found);
   } finally {

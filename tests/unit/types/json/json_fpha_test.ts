@@ -38,3 +38,16 @@ Deno.test("FPHA is propagated as the rounded value, if one is stored", async () 
     ['0 JSON.SET k $ {"v":[0.1235,1.0]} NX'],
   ]);
 });
+
+Deno.test("FPHA rounds the leading numbers of long and nested arrays, and nothing else", async () => {
+  const client = (await TestServer.start()).connect();
+  const textOf = (leading: string) =>
+    `{"[1":[${
+      Array(5000).fill(leading)
+    },null,1],"b":[[],[${leading}],2,"\\"[3"],"c":4}`;
+  await client.send(`JSON.SET k $ ${textOf("-1")} FPHA FP16`);
+  assert.equal(
+    (await client.send("JSON.GET k")).split("\r\n")[1],
+    textOf("-1.0"),
+  );
+});
