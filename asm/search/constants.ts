@@ -19,12 +19,11 @@ export const PLAN_EXPANSION: u32 = 3;
 export const PLAN_NOT: u32 = 4;
 export const PLAN_OPTIONAL: u32 = 5;
 
-/** The results of `queryStep`, and of `loadVersion1`. */
+/** The results of `queryStep`. */
 export const SEARCH_DONE: u32 = 0;
 export const SEARCH_MORE: u32 = 1;
 export const SEARCH_OUT_OF_MEMORY: u32 = 2;
-export const SEARCH_CORRUPT: u32 = 3;
-export const SEARCH_TOO_MANY_POSITIONS: u32 = 4;
+export const SEARCH_TOO_MANY_POSITIONS: u32 = 3;
 
 /** The hashes in a full sketch of words (`sketch.ts`). */
 export const SKETCH_HASHES: u32 = 1024;

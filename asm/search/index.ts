@@ -45,7 +45,6 @@ export * from "./merge/vectors";
 export { pageAddress, pageBytes, pageRoom, pagesCachedBytes, pagesCount, pagesReserve, pagesTrim } from "./pages";
 export { documentRemove, segmentFree, segmentMakeMutable, segmentNew } from "./segment";
 export * from "./subset";
-export { endVersion1, loadVersion1 } from "./version_1";
 export { workspaceFree, workspaceInput, workspaceNew } from "./workspace";
 export {
   planAddChild,

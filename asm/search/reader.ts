@@ -1,83 +1,44 @@
 /** Reads and validates bytes that may be corrupt. */
-import { allocTable } from "../base/memory";
 import { varintRead, varintValue } from "../lsm/varint";
-import { SEARCH_CHECKSUM_BYTES, SEARCH_CORRUPT, SEARCH_DONE, SEARCH_OUT_OF_MEMORY } from "./constants";
+import { SEARCH_CHECKSUM_BYTES } from "./constants";
 import { Block, BLOCK_POSTINGS, COUNT_SHIFT, HAS_MASK, HAS_SURPLUS, unpack } from "./postings";
-
-/** Has the host put the next piece of the state in its block. Returns its length, and 0 at the end. */
-// @ts-ignore: declared by the host
-@external("host", "read")
-declare function hostRead(): u32;
 
 /** The address where the host puts bytes whose checksum it wants. */
 export function checksumArea(): u32 {
   return <u32>memory.data(SEARCH_CHECKSUM_BYTES, 16);
 }
 
-/**
- * Reads saved bytes. After the first failure, numbers read as 0 and strings as empty.
- * No number or string spans two pieces, and a string is valid until the next read.
- */
+/** Reads saved bytes. After the first failure, numbers read as 0 and strings as empty. */
 @unmanaged
 export class Reader {
   at: u32;
   end: u32;
-  /** The block in which the host puts each piece; 0 if there are no further pieces. */
-  block: u32;
-  status: u32;
-  /** The length of the last string. */
-  length: u32;
+  isValid: bool;
 
   open(at: u32, bytes: u32): void {
     this.at = at;
     this.end = at + bytes;
-    this.status = SEARCH_DONE;
+    this.isValid = true;
   }
 
-  @inline get isValid(): bool {
-    return this.status == SEARCH_DONE;
-  }
-
-  /** Returns whether all is well so far, and records `status` if this condition is the first to fail. */
-  check(condition: bool, status: u32 = SEARCH_CORRUPT): bool {
-    if (!condition && this.isValid) this.status = status;
+  /** Returns whether this condition and all earlier ones hold. */
+  check(condition: bool): bool {
+    if (!condition) this.isValid = false;
     return this.isValid;
   }
 
-  /** Moves on to the next piece if this one is used up. */
-  @inline refill(): void {
-    if (this.at != this.end || this.block == 0) return;
-    this.at = this.block;
-    this.end = this.block + hostRead();
-  }
-
   number(greatest: u32 = u32.MAX_VALUE): u32 {
-    this.refill();
     const next = varintRead(this.at, this.end);
     if (!this.check(next != 0 && varintValue <= greatest)) return 0;
     this.at = next;
     return varintValue;
   }
 
-  /** The address of a string. */
-  bytes(): u32 {
-    return this.take(this.number());
-  }
-
   /** The address of a string whose length is known. */
   take(length: u32): u32 {
-    if (length != 0) this.refill();
-    this.length = this.check(length <= this.end - this.at) ? length : 0;
-    this.at += this.length;
-    return this.at - this.length;
-  }
-
-  /** A copy of the last string; 0 if it is empty or memory has run out. */
-  copy(): u32 {
-    const copy = this.length == 0 ? 0 : allocTable(this.length);
-    if (copy != 0) memory.copy(copy, this.at - this.length, this.length);
-    else this.check(this.length == 0, SEARCH_OUT_OF_MEMORY);
-    return copy;
+    const start = this.at;
+    if (this.check(length <= this.end - start)) this.at += length;
+    return start;
   }
 }
 

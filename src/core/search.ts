@@ -28,8 +28,6 @@ export class SearchCore {
   /** Answers the module's question whether the running query may return a document. */
   accepts: ((id: number) => boolean) | undefined = undefined;
   pages!: SearchPages;
-  /** Supplies the next piece of a state of version 1, and returns its length. */
-  read: () => number = () => 0;
 
   readonly #memory = new WebAssembly.Memory({
     initial: INITIAL_PAGES,
@@ -48,7 +46,6 @@ export class SearchCore {
       host: {
         grown: () => this.#refreshViews(),
         accepts: (id: number) => this.accepts!(id >>> 0),
-        read: () => this.read(),
         fetchPage: (segment: number, number: number) =>
           this.pages.fetch(segment, number),
         storePage: (segment: number, at: number, ptr: number, bytes: number) =>

@@ -19,4 +19,3 @@ export {
   vectorsScan,
   vectorsTraverse,
 } from "./query";
-export { vectorsLoadEnd, vectorsLoadNode } from "./version_1";

@@ -8,7 +8,7 @@
  */
 
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
-import { PieceReader, type Pieces } from "../../base/pieces.ts";
+import type { PieceReader } from "../../base/pieces.ts";
 import { Index, type Pool } from "../engine/mod.ts";
 import { anyTagOf, documentOfTags, PLAIN_TAGS } from "../model/plain_tags.ts";
 import type { Work } from "../../base/work.ts";
@@ -108,19 +108,6 @@ export class ExpiryQueue {
     const index = this.#open();
     this.#earliestMs = 0;
     return index.load(reader);
-  }
-
-  /** Adds the records of a state of version 1; false if they are corrupt. */
-  loadRecords(records: Pieces): boolean {
-    for (const reader = new PieceReader(records); reader.remainingBytes > 0;) {
-      const time = reader.bytes(TIME_BYTES.length);
-      const key = reader.bytes(reader.u32());
-      if (time === undefined || key === undefined) return false;
-      const dueMs = timeOf(time);
-      if (!Number.isFinite(dueMs) || dueMs <= 0) return false;
-      this.set(fromBytes(key), dueMs);
-    }
-    return true;
   }
 }
 

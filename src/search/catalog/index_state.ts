@@ -1,7 +1,7 @@
 /**
  * The saved state of an index (docs/internals/formats/search.md). Lengths are big-endian.
  *
- *   u32 length, the failures as JSON   u32 length, records of expiry times (only read)
+ *   u32 length, the failures as JSON   u32 0
  *   the engine's state   that of the expiry queue, if there is one
  */
 
@@ -12,8 +12,8 @@ import { VALUE_GAP } from "./options.ts";
 import type { Field, Schema } from "../model/schema.ts";
 
 /**
- * The first versions of the summary and of the engine's state that can be loaded. They are
- * part of a state's identity, so raising one rebuilds every index.
+ * The first versions of the summary and of the engine's state. They are part of a state's
+ * identity, so raising one rebuilds every index.
  */
 export const OLDEST_VERSIONS = [2, 1] as const;
 
@@ -56,13 +56,7 @@ function hasIntegers(field: Field): boolean {
 /** Documents that did not fit the schema, with the last reason and key. */
 export type Failures = readonly [count: number, reason: string, key: string];
 
-/** The parts of an index's state before that of the engine. */
-export interface Summary {
-  /** Those of each field by its position, and then those of the whole index. */
-  readonly failures: readonly Failures[];
-  readonly expiries: Pieces;
-}
-
+/** The summary has the failures of each field by its position, and then those of the whole index. */
 export function encodeSummary(failures: readonly Failures[]): Pieces {
   const text = toBytes(JSON.stringify(failures));
   return [u32Bytes(text.length), text, u32Bytes(0)];
@@ -74,16 +68,16 @@ function isFailures(value: unknown): value is Failures {
 }
 
 /** Undefined if the bytes are corrupt. */
-export function readSummary(reader: PieceReader): Summary | undefined {
+export function readSummary(reader: PieceReader): Failures[] | undefined {
   const text = reader.bytes(reader.u32());
-  const expiries = reader.take(reader.u32());
-  if (text === undefined || expiries === undefined) return undefined;
+  if (text === undefined || reader.u32() !== 0) return undefined;
   let failures: unknown;
   try {
     failures = JSON.parse(fromBytes(text));
   } catch {
     return undefined;
   }
-  if (!Array.isArray(failures) || !failures.every(isFailures)) return undefined;
-  return { failures, expiries };
+  return Array.isArray(failures) && failures.every(isFailures)
+    ? failures
+    : undefined;
 }

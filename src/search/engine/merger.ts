@@ -132,8 +132,7 @@ export class Merger {
   seal(): void {
     const store = this.#store;
     const { mutable } = store;
-    const isLinked = mutable.vectors.some((codes) => codes.isLinked);
-    if (mutable.count === 0 && !isLinked) return;
+    if (mutable.count === 0) return;
     const next = Segment.mutable(store.pool, store.layout);
     try {
       if (mutable.liveCount === 0) store.replace([mutable]);

@@ -42,14 +42,14 @@ export class Segment {
     if (file !== undefined) pool.attach(this.handle, file);
   }
 
-  /** An empty mutable segment. Its vectors are only scanned, unless it is to take the graphs of a saved state. */
-  static mutable(pool: Pool, layout: Layout, isLinked = false): Segment {
+  /** An empty mutable segment. Its vectors are only scanned. */
+  static mutable(pool: Pool, layout: Layout): Segment {
     const segment = new Segment(pool, layout);
     try {
       segment.isSealed = false;
       pool.core.x.segmentMakeMutable(segment.handle);
       for (const field of layout.vectorFields) {
-        segment.vectors.push(new Codes(pool.core, field, isLinked));
+        segment.vectors.push(new Codes(pool.core, field, false));
       }
       return segment;
     } catch (error) {

@@ -13,11 +13,10 @@ import type { SearchCore } from "../../core/mod.ts";
 import { StoreUnreadable } from "../../keyspace/mod.ts";
 import { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";
-import { loadVersion1 } from "./version_1.ts";
 import { type Part, View } from "./view.ts";
 
 const STATE_VERSION = 3;
-/** A state without lenders is written as this version, which earlier releases load. */
+/** The version of a state without lenders. One of version 1 is refused, which rebuilds its index. */
 const PLAIN_VERSION = 2;
 const FRAME_HEAD_BYTES = 8;
 const FILLER = new Uint8Array(32 * 1024);
@@ -172,8 +171,7 @@ function entriesOf(store: Store, reader: PieceReader): Entry[] | undefined {
 /** Fills a new store; false if the bytes are unusable. Unless it succeeds, the store must be freed. */
 export function loadState(store: Store, reader: PieceReader): boolean {
   const { x, pool } = store;
-  const [checksum, version] = [reader.u32(true), reader.u32(true)];
-  if (version === 1) return loadVersion1(store, checksum, reader);
+  const [, version] = [reader.u32(true), reader.u32(true)];
   const entries = (version === PLAIN_VERSION || version === STATE_VERSION) &&
     entriesOf(store, reader);
   if (!entries) return false;

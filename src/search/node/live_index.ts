@@ -425,13 +425,12 @@ export class LiveIndex implements KeyObserver {
   }
 
   #load(reader: PieceReader): boolean {
-    const summary = readSummary(reader);
-    if (summary?.failures.length !== this.failures.length) return false;
+    const failures = readSummary(reader);
+    if (failures?.length !== this.failures.length) return false;
     if (!this.engine.load(reader)) return false;
-    const hasExpiries = reader.remainingBytes > 0
-      ? this.#expiries.load(reader)
-      : this.#expiries.loadRecords(summary.expiries);
-    this.failures = [...summary.failures];
+    const hasExpiries = reader.remainingBytes === 0 ||
+      this.#expiries.load(reader);
+    this.failures = failures;
     this.#host.noteMemory();
     return hasExpiries;
   }

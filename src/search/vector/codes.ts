@@ -113,7 +113,7 @@ export class Codes {
   }
 
   /** Calls `use` with a block of the module's memory, which is freed afterwards. */
-  withBlock<Result>(bytes: number, use: (block: number) => Result): Result {
+  #withBlock<Result>(bytes: number, use: (block: number) => Result): Result {
     const block = this.core.x.alloc(bytes) >>> 0;
     if (block === 0) throw new OutOfMemory();
     try {
@@ -165,7 +165,7 @@ export class Codes {
     const isList = slice instanceof Uint32Array;
     const listOffset = countMax * CANDIDATE_BYTES;
     const bytes = listOffset + (isList ? slice.byteLength : 0);
-    return this.withBlock(bytes, (block) => {
+    return this.#withBlock(bytes, (block) => {
       if (isList) this.core.u32.set(slice, (block + listOffset) / 4);
       const count = this.core.x.vectorsScan(
         this.pointer,
@@ -184,7 +184,7 @@ export class Codes {
   /** The `ef` best candidates that a search of the graph finds, which follows no links from the last `spareCount`. It must not be empty. */
   traverse(query: Uint8Array, ef: number, spareCount: number): Candidates {
     this.#select(query);
-    return this.withBlock(ef * CANDIDATE_BYTES, (block) => {
+    return this.#withBlock(ef * CANDIDATE_BYTES, (block) => {
       const count = this.core.x.vectorsTraverse(
         this.pointer,
         ef,

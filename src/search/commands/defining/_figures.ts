@@ -26,7 +26,7 @@ export interface Figures {
   readonly lastCollectionMs?: number | undefined;
   /** The share of the backfill that is done. */
   readonly fraction: number;
-  /** The reason why keys are missing. Older releases send only `failedKeys`. */
+  /** The reason why keys are missing. */
   readonly failure?: ObserverFailure | undefined;
   readonly failures: readonly Failures[];
 }

@@ -235,12 +235,6 @@ Deno.test("the expiry queue is saved in pieces, and survives a lack of memory", 
   copy.clear();
   assert(copy.load(new PieceReader(saved)));
   assert.deepEqual(dueKeys(copy, 1000), keys.slice(0, 1000).sort());
-  copy.clear();
-  // The record of version 1 for the key `a` at the time 2.
-  const record = Uint8Array.of(64, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 97);
-  assert.equal(copy.loadRecords([record.subarray(0, -1)]), false);
-  assert(copy.loadRecords([record]));
-  assert.deepEqual([dueKeys(copy, 2), dueKeys(copy, 3)], [[], ["a"]]);
   queue.clear();
   copy.clear();
   assert.equal(core.usedBytes, 0);

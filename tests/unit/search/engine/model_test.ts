@@ -9,7 +9,6 @@ import {
   poolOf,
 } from "../../../_support/search_core.ts";
 import {
-  ALL,
   color,
   finish,
   load,
@@ -22,7 +21,6 @@ import {
 } from "./_documents.ts";
 import { withLeastMemory } from "./_faults.ts";
 import { matchesPattern, Model } from "./_model.ts";
-import * as version1 from "./_version_1.ts";
 
 function allMatches(
   index: Index,
@@ -308,34 +306,5 @@ coreTest(
     assertTerms(index, model, random);
     index.free();
     assert.equal(poolOf(core).usedBytes, 0);
-  },
-);
-
-coreTest(
-  "the state of version 1 loads, in the middle of its garbage collection too",
-  (core) => {
-    const [random, model] = [new Random(15), new Model()];
-    for (const [key, document] of version1.writes()) {
-      model.entries.delete(key);
-      model.put(key, document);
-    }
-    const index = new Index(poolOf(core), version1.schema, version1.vectorsOf);
-    assert(
-      load(index, [
-        Deno.readFileSync(new URL("version_1.bin", import.meta.url)),
-      ]),
-    );
-    assert.equal(index.merge("light"), false, "the graph is not built again");
-    assert(load(index));
-    for (let i = 0; i < 60; i++) assertQuery(index, model, random);
-    assertTerms(index, model, random);
-    const [vector] = version1.vectorsOf("k99.25");
-    const knn = { field: version1.vector, vector, k: 3 } as never;
-    const { hits } = finish(
-      index.search({ root: ALL, knn }, { scorer: undefined, limit: 9 }),
-    );
-    assert.deepEqual(hits.map(({ key }) => key).sort(), ["k100", "k98", "k99"]);
-    index.free();
-    assert.equal(core.usedBytes, 0);
   },
 );

@@ -25,7 +25,7 @@ import {
   textOf,
   title,
 } from "./_documents.ts";
-import { schema, vector, vectorsOf, writes } from "./_version_1.ts";
+import { schema, vector, vectorsOf, writes } from "./_sample.ts";
 
 const VERSION_1 = Deno.readFileSync(new URL("version_1.bin", import.meta.url));
 
@@ -43,13 +43,12 @@ function sample(core: SearchCore, version = 3) {
   return index;
 }
 
-/** Corrects the checksums of a state of any version. */
+/** Corrects the checksums of a state. */
 function withChecksum(core: SearchCore, bytes: Uint8Array): Uint8Array {
   const view = new DataView(bytes.buffer);
   const sum = (at: number, end?: number) =>
     view.setUint32(at, core.checksumOf([bytes.subarray(at + 4, end)]), true);
-  if (bytes[4] === 1) sum(0);
-  for (let at = 8; bytes[4] !== 1 && at + 8 <= bytes.length;) {
+  for (let at = 8; at + 8 <= bytes.length;) {
     sum(at + 4, at += 8 + view.getUint32(at, true));
   }
   return bytes;
@@ -78,7 +77,7 @@ Deno.test("the format is frozen, so a change must raise STATE_VERSION", () => {
   ]);
 });
 
-Deno.test("a state that is cut, changed, newer or of another schema is refused and changes nothing", () => {
+Deno.test("a state that is cut, changed, older, newer or of another schema is refused and changes nothing", () => {
   const core = newSearchCore();
   const index = sample(core);
   const saved = save(index);
@@ -94,6 +93,7 @@ Deno.test("a state that is cut, changed, newer or of another schema is refused a
   }
   assert.equal(load(index, [saved.with(999, saved[999] ^ 1)]), false);
   assert.equal(load(index, [withChecksum(core, saved.with(4, 4))]), false);
+  assert.equal(load(index, [VERSION_1]), false);
   assert.equal(core.usedBytes, usedBytes);
   assert.deepEqual(save(index), saved);
   assert.equal(
@@ -104,57 +104,55 @@ Deno.test("a state that is cut, changed, newer or of another schema is refused a
   );
 });
 
-for (const version of [1, 3]) {
-  Deno.test(`a corrupt state of version ${version} with a valid checksum is refused, or gives an index that works`, () => {
-    const core = newSearchCore();
-    const original = sample(core);
-    const saved = version === 1 ? VERSION_1 : save(original);
-    original.free();
-    const random = new Random(5);
-    let refusedCount = 0;
-    for (let round = 0; round < scaledUp(300); round++) {
-      const index = emptyIndex(core);
-      const at = 4 +
-        random.below(random.pick([200, saved.length - 4, saved.length - 4]));
-      const byte = random.pick([0, 255, saved[at] ^ 1 << random.below(8)]);
-      if (load(index, [withChecksum(core, saved.with(at, byte))])) {
-        for (const by of [title, price]) {
-          const sort = { by, isAscending: true };
-          finish(
-            index.search({ root: ALL, knn: undefined }, {
-              scorer: "BM25STD",
-              limit: 5,
-              sort,
-            }),
-          );
-          finish(
-            index.search({ root: random.query(), knn: undefined }, {
-              scorer: "TFIDF",
-              limit: 5,
-            }),
-          );
-        }
-        const knn = {
-          field: vector,
-          vector: vectorsOf("k9")[0],
-          k: 3,
-        } as never;
+Deno.test("a corrupt state with a valid checksum is refused, or gives an index that works", () => {
+  const core = newSearchCore();
+  const original = sample(core);
+  const saved = save(original);
+  original.free();
+  const random = new Random(5);
+  let refusedCount = 0;
+  for (let round = 0; round < scaledUp(300); round++) {
+    const index = emptyIndex(core);
+    const at = 4 +
+      random.below(random.pick([200, saved.length - 4, saved.length - 4]));
+    const byte = random.pick([0, 255, saved[at] ^ 1 << random.below(8)]);
+    if (load(index, [withChecksum(core, saved.with(at, byte))])) {
+      for (const by of [title, price]) {
+        const sort = { by, isAscending: true };
         finish(
-          index.search({ root: ALL, knn }, { scorer: undefined, limit: 5 }),
+          index.search({ root: ALL, knn: undefined }, {
+            scorer: "BM25STD",
+            limit: 5,
+            sort,
+          }),
         );
-        index.put("k0", random.document());
-        settle(index);
-        for (const key of index.keys()) assert(index.remove(key));
-      } else {
-        refusedCount++;
+        finish(
+          index.search({ root: random.query(), knn: undefined }, {
+            scorer: "TFIDF",
+            limit: 5,
+          }),
+        );
       }
-      index.free();
-      assert.equal(core.usedBytes, 0, `byte ${at} set to ${byte}`);
+      const knn = {
+        field: vector,
+        vector: vectorsOf("k9")[0],
+        k: 3,
+      } as never;
+      finish(
+        index.search({ root: ALL, knn }, { scorer: undefined, limit: 5 }),
+      );
+      index.put("k0", random.document());
+      settle(index);
+      for (const key of index.keys()) assert(index.remove(key));
+    } else {
+      refusedCount++;
     }
-    assert(refusedCount > 75);
-    assert.equal(core.x.memoryCheck(), 0);
-  });
-}
+    index.free();
+    assert.equal(core.usedBytes, 0, `byte ${at} set to ${byte}`);
+  }
+  assert(refusedCount > 75);
+  assert.equal(core.x.memoryCheck(), 0);
+});
 
 Deno.test("a state of many pieces loads however they were cut, in little more memory than the index", () => {
   const core = newSearchCore();

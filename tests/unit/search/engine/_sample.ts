@@ -1,7 +1,4 @@
-/**
- * The writes behind `version_1.bin`, which is the engine's state after them in release
- * dc183fd2. They leave a garbage collection half done.
- */
+/** A schema with vectors, and writes to it that replace many documents. */
 import type { VectorField } from "../../../../src/search/model/schema.ts";
 import { fieldOf, FIELDS, Random } from "./_documents.ts";
 
