@@ -29,6 +29,12 @@ const KEYS = {
   stream: ["x1", "x2"],
   array: ["a1", "a2"],
   json: ["j1", "j2"],
+  bloom: ["f1"],
+  cuckoo: ["c1"],
+  countMin: ["m1"],
+  topK: ["k1"],
+  tDigest: ["d1"],
+  series: ["t1"],
 };
 const ALL_KEYS = Object.values(KEYS).flat();
 
@@ -350,6 +356,24 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   "json.strappend": member("s", () => '"y"'),
   "json.arrappend": member("a", integer),
   "json.arrpop": member("a"),
+  "bf.add": (random) => [keyOf("bloom")(random), word(random)],
+  "bf.exists": (random) => [keyOf("bloom")(random), word(random)],
+  "cf.add": (random) => [keyOf("cuckoo")(random), word(random)],
+  "cf.exists": (random) => [keyOf("cuckoo")(random), word(random)],
+  "cms.incrby": (
+    random,
+  ) => [keyOf("countMin")(random), word(random), integer(random)],
+  "cms.query": (random) => [keyOf("countMin")(random), word(random)],
+  "topk.add": (random) => [keyOf("topK")(random), word(random)],
+  "tdigest.add": (random) => [keyOf("tDigest")(random), integer(random)],
+  "ts.add": (
+    random,
+  ) => [
+    keyOf("series")(random),
+    random.chance(0.5) ? "*" : time(random),
+    integer(random),
+  ],
+  "ts.get": (random) => [keyOf("series")(random)],
   xlen: (random) => [stream(random)],
   xack: (random) => [
     random.chance(0.2) ? stream(random) : "queue",
@@ -413,6 +437,11 @@ function prepared(command: string): string[] {
   if (/^json\.(?!.et$)/.test(name)) {
     return [`json.set ${args[0]} $ ${DOCUMENT}`, command];
   }
+  if (name.startsWith("cms.")) return [`cms.initbydim ${args[0]} 8 2`, command];
+  if (name === "topk.add") return [`topk.reserve ${args[0]} 3`, command];
+  if (name === "tdigest.add") return [`tdigest.create ${args[0]}`, command];
+  if (/^[bc]f\.add$/.test(name)) return [command, command];
+  if (name === "ts.add") return [`ts.create ${args[0]}`, command];
   if (name === "pfcount") return [command, command];
   if (/^b.pop$/.test(name)) return [`rpush ${key} c`, command];
   return name.startsWith("bz") ? [`zadd ${key} 1.5 c`, command] : [command];
@@ -523,9 +552,7 @@ async function compare(
   assert.deepEqual(closed.ranInLane, []);
   const digest = ["DEBUG DIGEST"];
   assert.deepEqual(await open.run(digest), await closed.run(digest));
-  // Time series and the types of the `bf` module have such tests of their own.
   return [...open.server.server.core.kernels.keys()].filter((name) =>
-    !/^(bf|cf|cms|topk|tdigest|ts)\./.test(name) &&
     !open.ranInLane.includes(name)
   );
 }
@@ -649,4 +676,50 @@ Deno.test("kernels are refused what their handlers are", async () => {
     }) +debug`,
   ]);
   assert(unused.length < 20, unused.join());
+});
+
+// These kernels read a value's stored form, and not the value that the handler gets.
+Deno.test("kernels do as their handlers do on compressed keys", async () => {
+  const settings = { "first-tier-size": "1", "maxmemory-compression": "yes" };
+  const sides = await Promise.all(
+    [true, false].map((hasLane) => Side.start(hasLane, settings)),
+  );
+  const random = new SeededRandom(testSeed());
+  const KEY_COUNT = 2000;
+  const text = (n: number) => `text-${n}-`.repeat(4);
+  const writes = Array.from({ length: KEY_COUNT }, (_, n) => [
+    `SET s${n} ${text(n).repeat(4)}`,
+    // Every other hash is a table.
+    `HSET h${n} a ${text(n)} 7 -12 b ${n % 2 === 0 ? LONG : text(n)}`,
+    `JSON.SET j${n} $ {"n":${n},"s":"${text(n).repeat(4)}"}`,
+  ]).flat();
+  for (const side of sides) {
+    await side.run(writes);
+    await side.server.elapse(5000);
+  }
+  const readers = [
+    (n: number) => `GET s${n}`,
+    (n: number) => `HGET h${n} ${word(random)}`,
+    (n: number) => `HGETALL h${n | 1}`,
+    (n: number) => `JSON.GET j${n} ${random.pick(["$", "."])}`,
+  ];
+  for (const reader of readers) {
+    const reads = Array.from(
+      { length: 200 },
+      () => reader(random.integer(0, KEY_COUNT)),
+    );
+    const [open, closed] = await Promise.all(sides.map(async (side) => {
+      const { x } = side.server.server.core;
+      const before = x.tierPromotions();
+      return {
+        seen: await side.run(reads),
+        promotions: x.tierPromotions() - before,
+      };
+    }));
+    assert.deepEqual(open.seen, closed.seen);
+    assert(
+      2 * open.promotions < closed.promotions,
+      `${reads[0]} is read in place`,
+    );
+  }
 });
