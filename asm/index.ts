@@ -183,6 +183,7 @@ export {
   idleSeconds,
   setAccessPolicy,
   holdExpiry,
+  showExpired,
   isReplaying,
   setClock,
   setNoTouch,

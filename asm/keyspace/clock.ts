@@ -13,6 +13,7 @@ export let nowMs: i64 = 0;
 /** Expiries before this time are past: none while data are loaded. */
 export let expiryMs: i64 = 0;
 let isExpiryHeld: bool = false;
+let showsExpired: bool = false;
 let lruClock: u32 = 0;
 let lfuMinutes: u32 = 0;
 let lfu: bool = false;
@@ -29,7 +30,7 @@ const LFU_INITIAL: u32 = 5;
 /** Unix time in milliseconds. */
 export function setClock(unixMs: f64): void {
   nowMs = <i64>unixMs;
-  if (!isExpiryHeld) expiryMs = nowMs;
+  if (!isExpiryHeld && !showsExpired) expiryMs = nowMs;
   const seconds = nowMs / 1000;
   lruClock = <u32>seconds & LRU_MASK;
   lfuMinutes = <u32>(seconds / 60) & 0xffff;
@@ -41,7 +42,13 @@ export function setClock(unixMs: f64): void {
  */
 export function holdExpiry(value: bool): void {
   isExpiryHeld = value;
-  expiryMs = value ? i64.MIN_VALUE : nowMs;
+  expiryMs = value || showsExpired ? i64.MIN_VALUE : nowMs;
+}
+
+/** DEBUG SET-ALLOW-ACCESS-EXPIRED: keys and fields outlast their time. */
+export function showExpired(value: bool): void {
+  showsExpired = value;
+  holdExpiry(isExpiryHeld);
 }
 
 /** Whether a log is being replayed. */

@@ -4,8 +4,8 @@
  * the hashes of which a field expires, by the time of the next one (expires.ts). It
  * is made when the first hash needs it.
  *
- * A hash may stand in it too early: a field that is deleted, or expires later than
- * before, leaves it where it is. It never stands too late, but for a while where its
+ * A hash may stand in it too early: unless its last expiring field is deleted, a field
+ * that goes or expires later leaves it where it is. It never stands too late, but for a while where its
  * slot has to stay as it is (slot_states.ts) or its pages are unreadable. What comes up
  * too early is put right when its time comes (`fieldExpiresNext`). So undoing a change
  * needs only to see to it that the hash stands early enough again (UNDO_FIELD_EXPIRY).

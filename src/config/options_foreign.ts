@@ -68,15 +68,6 @@ const REDIS_OPTIONS = [
     redis("`INFO keysizes` reports only lengths and element counts."),
   ),
   bool(
-    "lazyexpire-nested-arbitrary-keys",
-    true,
-    "Let SCAN and RANDOMKEY delete expired keys within transactions.",
-    {
-      ...redis("Expiry is the same inside and outside transactions."),
-      isHidden: true,
-    },
-  ),
-  bool(
     "vset-force-single-threaded-execution",
     false,
     "Run vector set commands on the main thread.",

@@ -120,6 +120,12 @@ export const MEMORY_OPTIONS = [
     },
   ),
   bool(
+    "lazyexpire-nested-arbitrary-keys",
+    true,
+    "Let `SCAN` and `RANDOMKEY` delete expired keys within transactions and scripts.",
+    { since: "8", isHidden: true },
+  ),
+  bool(
     "lazyfree-lazy-expire",
     false,
     "Free expired values in the background.",

@@ -104,7 +104,7 @@ proc ::redis::__dispatch__raw__ {id method argv} {
         }
         "config set" - "config resetstat" - "debug reload" - "debug loadaof" -
         "debug set-active-expire" - "debug quicklist-packed-threshold" -
-        "debug set-disable-deny-scripts" {
+        "debug set-allow-access-expired" - "debug set-disable-deny-scripts" {
             set reply [::redis::__dispatch__one__ $id $method $argv]
             foreach port [lrange $::redis::ports 1 end] {
                 ::redis::on_node $port $method {*}$argv

@@ -19,10 +19,7 @@ import {
   entryEncoding,
   valuePtr,
 } from "../../keyspace/entry";
-import {
-  fieldExpiresReserve,
-  fieldExpiresSchedule,
-} from "../../keyspace/field_expires";
+import { fieldExpiresLeave, fieldExpiresReserve, fieldExpiresSchedule, fieldExpiresWhen } from "../../keyspace/field_expires";
 import { dropEntry } from "../../keyspace/keyspace";
 import { snapshotKeep, snapshotOn } from "../../keyspace/snapshot";
 import { touched } from "../../keyspace/touched";
@@ -429,17 +426,19 @@ export function hashTake(db: u32, entry: u32, name: u32, length: u32): i32 {
   noteExpiry(db, entry, foundWhen);
   const encoding = entryEncoding(entry);
   const value = valuePtr(entry);
-  if (isTable(encoding)) {
-    tableRemoveFound(value, found);
-    return 1;
-  }
+  const hadExpiry = foundWhen != 0;
   if (encoding == ENCODING_PAGED) {
     pagedRemove(value);
     return 1;
   }
-  const lp = packRemove(value, found, stepOf(encoding));
-  if (lp == 0) return -1;
-  setValue(entry, lp);
+  if (isTable(encoding)) tableRemoveFound(value, found);
+  else {
+    const lp = packRemove(value, found, stepOf(encoding));
+    if (lp == 0) return -1;
+    setValue(entry, lp);
+  }
+  // INFO counts the hashes in the index.
+  if (hadExpiry && fieldExpiresWhen(entry) == 0) fieldExpiresLeave(db, entry);
   return 1;
 }
 

@@ -132,6 +132,10 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     call.services.debug.activeExpire = flagAt(call, 2);
     call.reply.ok();
   }),
+  "set-allow-access-expired": tool(3, 3, (call) => {
+    call.x.showExpired(flagAt(call, 2));
+    call.reply.ok();
+  }),
   "set-disable-deny-scripts": tool(3, 3, (call) => {
     call.services.debug.denyScriptsDisabled = flagAt(call, 2);
     call.reply.ok();
@@ -188,6 +192,7 @@ const HELP: readonly HelpTopic[] = [
   ["SDSLEN key", "Measures the allocation of a string and its key."],
   ["SEGFAULT", "Crashes the server."],
   ["SET-ACTIVE-EXPIRE <0 | 1>", "Stops or resumes background expiry."],
+  ["SET-ALLOW-ACCESS-EXPIRED <0 | 1>", "With 1, no key or field expires."],
   [
     "SET-DISABLE-DENY-SCRIPTS <0 | 1>",
     "With 1, scripts may call noscript commands.",

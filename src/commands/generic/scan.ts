@@ -178,6 +178,16 @@ export function filterOf(
   };
 }
 
+/** Whether a command may delete an expired key that it has come across. */
+function mayDelete(
+  { context, keyspace, services }: Call,
+  entry: number,
+): boolean {
+  const isNested = context.kind === "transaction" || context.kind === "script";
+  return keyspace.mayExpire(entry) &&
+    (!isNested || services.config.values.lazyexpireNestedArbitraryKeys);
+}
+
 /** Of the keys that a step of a scan has emitted, the first are wanted: how many. */
 function filterEmitted(call: Call, filter: KeyFilter): number {
   const { x, keyspace, db } = call;
@@ -188,7 +198,7 @@ function filterEmitted(call: Call, filter: KeyFilter): number {
   const total = x.emittedTotal();
   for (let i = kept; i < total; i++) {
     const entry = x.emittedAt(i);
-    if (keyspace.mayExpire(entry)) keyspace.expireEntry(db, entry);
+    if (mayDelete(call, entry)) keyspace.expireEntry(db, entry);
   }
   return kept;
 }
@@ -359,7 +369,7 @@ function randomEntry(call: Call): number {
   for (let tries = 1;; tries++) {
     const entry = x.databaseRandomShown(db);
     if (entry === 0 || x.isExpired(entry) === 0) return entry;
-    if (keyspace.mayExpire(entry)) keyspace.expireEntry(db, entry);
+    if (mayDelete(call, entry)) keyspace.expireEntry(db, entry);
     else if (tries === RANDOM_TRIES_MAX) return entry;
   }
 }
