@@ -8,7 +8,7 @@
  * Source: the format of liblzf, as Redis reads and writes it. A match is looked
  * for where a hash of the next three bytes was last seen.
  */
-import { bytesCopy } from "./bytes";
+import { bytesCopy, commonBytes } from "./bytes";
 
 const HASH_BITS_MAX: u32 = 13;
 const HASH_BITS_MIN: u32 = 6;
@@ -70,20 +70,6 @@ function putMatch(distance: u32, length: u32): bool {
   return true;
 }
 
-/** How many bytes at `a` and `b` are the same, `limit` at most. */
-function common(a: u32, b: u32, limit: u32): u32 {
-  let length: u32 = 0;
-  while (limit - length >= 8) {
-    const difference = load<u64>(a + length) ^ load<u64>(b + length);
-    if (difference != 0) return length + (<u32>ctz(difference) >> 3);
-    length += 8;
-  }
-  while (length < limit && load<u8>(a + length) == load<u8>(b + length)) {
-    length++;
-  }
-  return length;
-}
-
 /**
  * Compresses `length` bytes into at most `room` bytes at `target`; returns how
  * many, or 0 when they do not fit.
@@ -111,7 +97,7 @@ export function lzfCompress(
     let matched: u32 = 0;
     if (seen != 0 && distance <= DISTANCE_MAX) {
       const limit = min<u32>(length - at, MATCH_BYTES_MAX);
-      matched = common(ptr + at, ptr + at - distance, limit);
+      matched = commonBytes(ptr + at, ptr + at - distance, limit);
     }
     if (matched < MATCH_BYTES_MIN) {
       at += 1 + min<u32>(at - literals >> SKIP_SHIFT, SKIP_BYTES_MAX);

@@ -5,7 +5,7 @@ import { decodedEntry, decodeValue } from "../rdb/decode";
 import { inputBegin, inputEnd, inputPause, inputResume } from "../rdb/input";
 import { RDB_MODULE_2, RDB_STRING } from "../rdb/layout";
 import { PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
-import { readActiveTimes } from "../types/stream/rdb_decode";
+import { readActiveTimes } from "../types/stream/rdb_consumer_times";
 import { NO_TYPE } from "../types/table";
 import { valueFree } from "../types/value";
 import { MODULE_ID_BYTES, storedType, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./cold_value";

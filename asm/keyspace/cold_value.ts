@@ -26,7 +26,7 @@ import { putPageKey } from "../paged/checkpoint";
 import { pagedId } from "../paged/layout";
 import { pagedSaveHead } from "../paged/value";
 import { encodeAs, rdbTypeOf } from "../rdb/encode";
-import { encodeActiveTimes } from "../types/stream/rdb_encode";
+import { encodeActiveTimes } from "../types/stream/rdb_consumer_times";
 import { RDB_JSON, RDB_MODULE_2, RDB_STREAM_2 } from "../rdb/layout";
 import { putText } from "../types/json/rdb_encode";
 import { entryIsDocument } from "../types/json/tag";

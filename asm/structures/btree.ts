@@ -209,13 +209,6 @@ export function treeFirst(root: u32): u32 {
   return node;
 }
 
-/** The last leaf. */
-export function treeLast(root: u32): u32 {
-  let node = root;
-  while (nodeLevel(node) != 0) node = innerChild(node, nodeCount(node) - 1);
-  return node;
-}
-
 // -------------------------------------------------------------------- search
 
 /** By what elements are compared with the target of a search. */

@@ -103,7 +103,7 @@ function encodedBytes(p: u32): u32 {
 /** Bytes the length behind encoding and data takes. */
 // @ts-ignore: decorator
 @inline
-function backBytes(length: u32): u32 {
+export function backBytes(length: u32): u32 {
   if (length <= 127) return 1;
   if (length < 16383) return 2;
   if (length < 2097151) return 3;
@@ -369,7 +369,7 @@ function writeBack(at: u32, length: u32): void {
   else writeLongBack(at, length);
 }
 
-function writeLongBack(at: u32, length: u32): void {
+export function writeLongBack(at: u32, length: u32): void {
   const bytes = backBytes(length);
   for (let i = bytes; i > 0; i--) {
     const mark: u32 = i == 1 ? 0 : 128;

@@ -37,14 +37,6 @@ import { goOnAt, part, place } from "../rewrite/progress";
 import { registerType, typeOfModule, TypeOperations } from "./table";
 import { valueFree } from "./value";
 
-/** Bytes of all arrays. */
-export function arraysBytes<T>(value: u32): f64 {
-  const type = changetype<T>(0);
-  let bytes: f64 = 0;
-  for (let i: u32 = 0; i < type.arrayCount(value); i++) bytes += <f64>type.arrayBytes(value, i);
-  return bytes;
-}
-
 /** Copies the arrays of a whole value to a whole shell. */
 function fill<T>(value: u32, shell: u32): void {
   const type = changetype<T>(0);

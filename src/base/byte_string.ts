@@ -71,6 +71,20 @@ export function decodeText(bytes: ByteString | Uint8Array): Text | undefined {
   }
 }
 
+/** Bytes that `isUtf8` decodes at once: their text is of no use, so it should not be long. */
+const CHECKED_BYTES = 16 * 1024;
+
+/** Whether `decodeText` would accept the bytes. */
+export function isUtf8(bytes: Uint8Array): boolean {
+  for (let start = 0, end; start < bytes.length; start = end) {
+    end = Math.min(start + CHECKED_BYTES, bytes.length);
+    // Not within a character, which has three bytes behind its first at most.
+    for (let i = 0; i < 3 && (bytes[end] & 0xc0) === 0x80; i++) end--;
+    if (decodeText(bytes.subarray(start, end)) === undefined) return false;
+  }
+  return true;
+}
+
 /**
  * Decodes UTF-8 for people to read, as in a message. Invalid sequences become U+FFFD, so
  * the result must not be stored, compared or sent on: use {@linkcode decodeText} for that.

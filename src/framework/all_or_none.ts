@@ -1,12 +1,12 @@
 /** Changes of which all are made or, when memory runs out, none. */
 
-import { isFetchFailure, OutOfMemory } from "../keyspace/mod.ts";
+import { OutOfMemory } from "../keyspace/mod.ts";
 import type { Call } from "./call.ts";
 
 /**
  * Makes changes that count as one. When memory runs out, `change` returns a negative
- * number or throws OutOfMemory; all that it has done is rolled back then, and
- * OutOfMemory is thrown. Any other number is returned.
+ * number; all that it has done is rolled back then, and OutOfMemory is thrown. What it
+ * throws is thrown after a rollback too. Any other number is returned.
  */
 export function allOrNone(call: Call, change: () => number): number {
   const { x } = call;
@@ -15,16 +15,19 @@ export function allOrNone(call: Call, change: () => number): number {
   const dirty = x.dirtyCount();
   if (!isNested) x.undoBegin();
   let result = -1;
-  let failure: Error | undefined = undefined;
+  let failure: unknown = undefined;
   try {
     result = change();
   } catch (error) {
-    if (!isFetchFailure(error)) throw error;
+    // After a trap, the undo log cannot be trusted.
+    if (error instanceof WebAssembly.RuntimeError) throw error;
     failure = error;
   }
   if (result < 0) {
     if (!x.undoRollback(mark)) {
-      throw new Error(`no memory to undo ${call.entry.fullName}`);
+      throw new Error(`no memory to undo ${call.entry.fullName}`, {
+        cause: failure,
+      });
     }
     // Nothing has changed, so nothing is propagated.
     x.dirtyAdd(dirty - x.dirtyCount());

@@ -4,7 +4,7 @@
  */
 
 import { INT64_MIN } from "../base/int64.ts";
-import { fromBfloat16, fromFloat16 } from "./float_formats.ts";
+import { fromBfloat16 } from "./float_formats.ts";
 import { needText } from "./input.ts";
 import { DOCUMENT_DEPTH_MAX, STRING_LENGTH_MAX } from "./limits.ts";
 import { fromDouble, fromInteger } from "./number.ts";
@@ -49,7 +49,7 @@ const ELEMENT_TYPES: ReadonlyMap<number, ElementType> = new Map<
   [77, [2, (view, at) => view.getInt16(at, true)]],
   [78, [4, (view, at) => view.getInt32(at, true)]],
   [79, [8, (view, at) => fromInteger(view.getBigInt64(at, true))]],
-  [84, [2, (view, at) => float(fromFloat16(view.getUint16(at, true)))]],
+  [84, [2, (view, at) => float(view.getFloat16(at, true))]],
   [85, [4, (view, at) => float(view.getFloat32(at, true))]],
   [86, [8, (view, at) => float(view.getFloat64(at, true))]],
   [0x10000, [2, (view, at) => float(fromBfloat16(view.getUint16(at, true)))]],
@@ -180,7 +180,7 @@ class CborReader {
       case NULL:
         return null;
       case FLOAT_16:
-        return float(fromFloat16(view.getUint16(this.#skip(2))));
+        return float(view.getFloat16(this.#skip(2)));
       case FLOAT_32:
         return float(view.getFloat32(this.#skip(4)));
       case FLOAT_64:

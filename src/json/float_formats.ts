@@ -19,27 +19,21 @@ import type { JsonNumber } from "./value.ts";
 /** Rounds to the nearest value of a format, ties to even; infinite if it is out of range. */
 export type Rounding = (value: number) => number;
 
-const FLOAT_16_MAX = 65504;
-const BFLOAT_16_MAX = (2 - 2 ** -7) * 2 ** 127;
-
-/** Formats by their names in `JSON.SET … FPHA`. */
+/** Formats by their names in `JSON.SET … FPHA`. RedisJSON rounds to single precision first. */
 export const FLOAT_FORMATS: ReadonlyMap<string, Rounding> = new Map([
-  ["fp16", (value: number) => narrow(value, 10, -14, FLOAT_16_MAX)],
-  ["bf16", (value: number) => narrow(value, 7, -126, BFLOAT_16_MAX)],
+  ["fp16", (value: number) => Math.f16round(Math.fround(value))],
+  ["bf16", (value: number) => fromBfloat16(toBfloat16(value))],
   ["fp32", Math.fround],
   ["fp64", (value: number) => value],
 ]);
 
 const scratch = new DataView(new ArrayBuffer(4));
 
-/** The value of the bits of an IEEE 754 half-precision number. */
-export function fromFloat16(bits: number): number {
-  const sign = bits & 0x8000 ? -1 : 1;
-  const exponent = bits >> 10 & 31;
-  const fraction = bits & 1023;
-  if (exponent === 31) return fraction === 0 ? sign * Infinity : NaN;
-  if (exponent === 0) return sign * fraction * 2 ** -24;
-  return sign * (1024 + fraction) * 2 ** (exponent - 25);
+/** The bits of the nearest bfloat16 to the nearest single-precision number, ties to even. */
+export function toBfloat16(value: number): number {
+  scratch.setFloat32(0, value);
+  const bits = scratch.getUint32(0);
+  return bits + 0x7fff + (bits >>> 16 & 1) >>> 16;
 }
 
 /** The value of the bits of a bfloat16: the high half of a single-precision number. */
@@ -65,23 +59,6 @@ export function asPrinted(round: Rounding): Rounding {
     }
     return rounded;
   };
-}
-
-/** Rounds to single precision, as RedisJSON does first, and then to fewer bits. */
-function narrow(
-  value: number,
-  fractionBits: number,
-  exponentMin: number,
-  max: number,
-): number {
-  scratch.setFloat32(0, value);
-  const single = scratch.getFloat32(0);
-  const exponent = (scratch.getUint32(0) >>> 23 & 255) - 127;
-  const unit = 2 ** (Math.max(exponent, exponentMin) - fractionBits);
-  // Doubles of this size are a unit apart, so that the addition rounds.
-  const bias = unit * 2 ** 52;
-  const size = Math.abs(single) + bias - bias;
-  return Math.sign(single) * (size > max ? Infinity : size);
 }
 
 /** Numbers that are replaced by one edit. */

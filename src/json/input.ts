@@ -4,7 +4,7 @@
  * reports errors in its words and with its positions.
  */
 
-import { decodeText } from "../base/byte_string.ts";
+import { decodeText, isUtf8 } from "../base/byte_string.ts";
 import * as constants from "../core/mod.ts";
 import type { Core } from "../core/mod.ts";
 import { OutOfMemory } from "../keyspace/mod.ts";
@@ -13,8 +13,7 @@ import { CLOSE_BRACE, CLOSE_BRACKET, COMMA, OPEN_BRACKET } from "./syntax.ts";
 
 const LINE_FEED = 0x0a;
 const SPACE = 0x20;
-/** Bytes that are checked at once: their text is of no use, so it should not be long. */
-const CHECKED_BYTES = 16 * 1024;
+const NOT_TEXT = "Couldn't parse as UTF-8 string";
 
 const LIMITS: ReadonlyMap<number, Limit> = new Map([
   [constants.JSON_LONG_ARRAY, "array"],
@@ -75,7 +74,7 @@ export function addInput(
   const limit = LIMITS.get(problem);
   if (limit !== undefined) throw exceeded(limit);
   const bytes = core.view(ptr, length);
-  checkText(bytes);
+  if (!isUtf8(bytes)) throw new JsonSyntaxError(NOT_TEXT);
   const offset = x.jsonProblemOffset() >>> 0;
   const place = placeOf(bytes, Math.min(offset + 1, length));
   throw new JsonSyntaxError(`${wordsOf(problem, bytes, offset)} at ${place}`);
@@ -137,16 +136,5 @@ function placeOf(bytes: Uint8Array, end: number): string {
 export function needText(bytes: Uint8Array): string {
   const text = decodeText(bytes);
   if (text !== undefined) return text;
-  throw new JsonSyntaxError("Couldn't parse as UTF-8 string");
-}
-
-/** Refuses what `needText` would refuse. @throws JsonSyntaxError */
-function checkText(bytes: Uint8Array): void {
-  for (let start = 0; start < bytes.length;) {
-    let end = Math.min(start + CHECKED_BYTES, bytes.length);
-    // Not within a character, which has three bytes behind its first at most.
-    for (let i = 0; i < 3 && (bytes[end] & 0xc0) === 0x80; i++) end--;
-    needText(bytes.subarray(start, end));
-    start = end;
-  }
+  throw new JsonSyntaxError(NOT_TEXT);
 }

@@ -8,7 +8,12 @@ export {
   type JsonLocation,
 } from "./edit.ts";
 export { JsonDocuments, type NewDocument } from "./documents.ts";
-export { asPrinted, FLOAT_FORMATS, type Rounding } from "./float_formats.ts";
+export {
+  asPrinted,
+  FLOAT_FORMATS,
+  type Rounding,
+  toBfloat16,
+} from "./float_formats.ts";
 export {
   calculate,
   exactResult,

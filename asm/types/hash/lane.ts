@@ -11,7 +11,6 @@ import { argLength, argPtr, frameArgc } from "../../resp/frame";
 import {
   replyArray,
   replyInteger,
-  replyMap,
   replyNull,
   replyOk,
 } from "../../resp/reply";
@@ -98,19 +97,18 @@ function laneAll(what: u32): bool {
   if (entry != KEY_ABSENT && hashCount(entry) > ELEMENTS_MAX) return false;
   touchFound(entry);
   countLookup(entry != KEY_ABSENT);
-  if (entry != KEY_ABSENT) hashAllReply(entry, what);
-  else if (what == (REPLY_FIELDS | REPLY_VALUES)) replyMap(0);
-  else replyArray(0);
+  hashAllReply(entry, what);
   return true;
 }
 
-function laneHexists(): bool {
+/** HEXISTS and HSTRLEN. */
+function laneHasField(repliesLength: bool): bool {
   if (frameArgc != 3) return false;
   const entry = findHashToRead();
   if (entry == KEY_OTHER) return false;
-  const isThere = entry != KEY_ABSENT &&
-    hashFind(entry, argPtr(2), argLength(2)) == FIELD_FOUND;
-  replyInteger(isThere ? 1 : 0);
+  const isThere = entry != KEY_ABSENT && hashFind(entry, argPtr(2), argLength(2)) == FIELD_FOUND;
+  if (isThere && repliesLength) hashFoundView(entry);
+  replyInteger(isThere && repliesLength ? <i64>valueLength : <i64>isThere);
   return true;
 }
 
@@ -185,16 +183,6 @@ function laneHdel(): bool {
   return true;
 }
 
-function laneHstrlen(): bool {
-  if (frameArgc != 3) return false;
-  const entry = findHashToRead();
-  if (entry == KEY_OTHER) return false;
-  const isThere = entry != KEY_ABSENT && hashFind(entry, argPtr(2), argLength(2)) == FIELD_FOUND;
-  if (isThere) hashFoundView(entry);
-  replyInteger(isThere ? <i64>valueLength : 0);
-  return true;
-}
-
 function laneHsetnx(): bool {
   if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
   const entry = peekLive(TYPE_HASH);
@@ -241,7 +229,7 @@ export function addHashKernels(): void {
   addReadingKernel("hgetall", laneHgetall);
   addKeepingKernel("hincrby", laneHincrby);
   addWritingKernel("hdel", laneHdel);
-  addReadingKernel("hexists", laneHexists);
+  addReadingKernel("hexists", (): bool => laneHasField(false));
   addReadingKernel("hlen", laneHlen);
   addReadingKernel("hexpiretime", (): bool => laneHttl(0, 1000));
   addReadingKernel("hpexpiretime", (): bool => laneHttl(0, 1));
@@ -251,5 +239,5 @@ export function addHashKernels(): void {
   addReadingKernel("hvals", (): bool => laneAll(REPLY_VALUES));
   addReadingKernel("hrandfield", laneHrandfield);
   addKeepingKernel("hsetnx", laneHsetnx);
-  addReadingKernel("hstrlen", laneHstrlen);
+  addReadingKernel("hstrlen", (): bool => laneHasField(true));
 }

@@ -5,28 +5,10 @@
  */
 import { bytesCopy } from "../../base/bytes";
 import { parsedI64, parseI64 } from "../../base/number";
+import { backBytes, writeLongBack } from "../../structures/listpack";
 
 /** Longer text is no 64-bit integer. */
 const INTEGER_TEXT_BYTES_MAX: u32 = 20;
-
-/** Bytes of a length that is to be read backwards. */
-function backBytes(length: u32): u32 {
-  if (length < 128) return 1;
-  if (length < 16383) return 2;
-  if (length < 2097151) return 3;
-  return length < 268435455 ? 4 : 5;
-}
-
-/** Writes it; returns where the next element goes. */
-function putBack(at: u32, length: u32): u32 {
-  const bytes = backBytes(length);
-  for (let i = bytes; i > 0; i--) {
-    const more: u32 = i > 1 ? 128 : 0;
-    store<u8>(at + i - 1, <u8>(length & 127 | more));
-    length >>= 7;
-  }
-  return at + bytes;
-}
 
 // @ts-ignore: decorator
 @inline
@@ -109,5 +91,6 @@ export function putText(at: u32, ptr: u32, length: u32): u32 {
     store<u32>(at, length, 1);
   }
   bytesCopy(at + header, ptr, length);
-  return putBack(at + header + length, header + length);
+  writeLongBack(at + header + length, header + length);
+  return at + header + length + backBytes(header + length);
 }

@@ -13,6 +13,7 @@ import {
   GROUP_CONSUMERS,
   STREAM_GROUPS,
 } from "./layout";
+import { read64 } from "../../rdb/input";
 import { OPCODE_AUX } from "../../rdb/layout";
 import { put64Bits, putByte, putLength, putString } from "../../rdb/out";
 
@@ -23,23 +24,29 @@ const NAME: u32 = <u32> memory.data<u8>([
 ]);
 const NAME_BYTES: u32 = 19;
 
-/** Consumers of a stream; `differ` tells whether any has two different times. */
-function countConsumers(stream: u32): u32 {
-  differ = false;
+/** Calls back with each consumer of a stream, and returns their number. */
+function eachConsumer(stream: u32, visit: (consumer: u32) => void): u32 {
   let count: u32 = 0;
   const groups = load<u32>(stream, STREAM_GROUPS);
   for (let i: u32 = 0; i < listCount(groups); i++) {
     const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
-    for (let j: u32 = 0; j < listCount(consumers); j++) {
-      const consumer = listAt(consumers, j);
-      const activeMs = load<i64>(consumer, CONSUMER_ACTIVE);
-      if (activeMs != load<i64>(consumer, CONSUMER_SEEN)) differ = true;
-      count++;
-    }
+    for (let j: u32 = 0; j < listCount(consumers); j++, count++) visit(listAt(consumers, j));
   }
   return count;
 }
+
+/** Consumers of a stream; `differ` tells whether any has two different times. */
+function countConsumers(stream: u32): u32 {
+  differ = false;
+  return eachConsumer(stream, (consumer: u32): void => {
+    if (load<i64>(consumer, CONSUMER_ACTIVE) != load<i64>(consumer, CONSUMER_SEEN)) differ = true;
+  });
+}
 let differ: bool = false;
+
+function putTime(consumer: u32): void {
+  put64Bits(load<u64>(consumer, CONSUMER_ACTIVE));
+}
 
 /** Writes the field of a stream that needs one. */
 export function putConsumerTimes(stream: u32): void {
@@ -48,18 +55,24 @@ export function putConsumerTimes(stream: u32): void {
   putByte(OPCODE_AUX);
   putString(NAME, NAME_BYTES);
   putLength(count << 3);
-  const groups = load<u32>(stream, STREAM_GROUPS);
-  for (let i: u32 = 0; i < listCount(groups); i++) {
-    const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
-    for (let j: u32 = 0; j < listCount(consumers); j++) {
-      put64Bits(load<u64>(listAt(consumers, j), CONSUMER_ACTIVE));
-    }
-  }
+  eachConsumer(stream, putTime);
+}
+
+/** Writes the times behind a stream that leaves the heap, and then how many bytes they take. */
+export function encodeActiveTimes(stream: u32): void {
+  put64Bits(eachConsumer(stream, putTime) << 3);
+}
+
+/** Reads what `encodeActiveTimes` has written. */
+export function readActiveTimes(stream: u32): void {
+  eachConsumer(stream, (consumer: u32): void => store<u64>(consumer, read64(), CONSUMER_ACTIVE));
 }
 
 /** The field that was read last, for the stream that follows; 0 if there is none. */
 let kept: u32 = 0;
 let keptBytes: u32 = 0;
+/** Its next time, while it is taken. */
+let keptAt: u32 = 0;
 
 export function hasConsumerTimes(): bool {
   return kept != 0;
@@ -91,15 +104,11 @@ export function keepConsumerTimes(
 export function takeConsumerTimes(stream: u32): void {
   if (kept == 0) return;
   if (countConsumers(stream) << 3 == keptBytes) {
-    let at = kept;
-    const groups = load<u32>(stream, STREAM_GROUPS);
-    for (let i: u32 = 0; i < listCount(groups); i++) {
-      const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
-      for (let j: u32 = 0; j < listCount(consumers); j++) {
-        store<u64>(listAt(consumers, j), load<u64>(at), CONSUMER_ACTIVE);
-        at += 8;
-      }
-    }
+    keptAt = kept;
+    eachConsumer(stream, (consumer: u32): void => {
+      store<u64>(consumer, load<u64>(keptAt), CONSUMER_ACTIVE);
+      keptAt += 8;
+    });
   }
   forgetConsumerTimes();
 }

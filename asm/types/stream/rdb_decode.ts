@@ -5,13 +5,10 @@ import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { pagingBytes } from "../../paged/value";
 import { loaded } from "../table";
 import { lpCount, lpGet, lpInt, lpNext, lpFirst } from "../../structures/listpack";
-import { listAt, listCount } from "./groups";
 import { idAdd, idFind } from "../../structures/id_tree";
 import {
-  CONSUMER_ACTIVE,
   ENTRY_DELETED,
   ENTRY_SAME_FIELDS,
-  GROUP_CONSUMERS,
   idCompare,
   NODE_BYTES,
   NODE_LISTPACK,
@@ -32,7 +29,6 @@ import { ENCODING_STREAM } from "./tag";
 import {
   inputPause,
   inputResume,
-  read64,
   readByte,
   readCount,
   readLength,
@@ -259,17 +255,6 @@ function readFigures(stream: u32, type: u32): void {
   if (length != 0 && !hasLast) return problemNote(PROBLEM_STREAM_LENGTH);
   recount(stream, length);
   findFirst(stream);
-}
-
-/** Reads what `encodeActiveTimes` has written behind the stream. */
-export function readActiveTimes(stream: u32): void {
-  const groups = load<u32>(stream, STREAM_GROUPS);
-  for (let i: u32 = 0; i < listCount(groups); i++) {
-    const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
-    for (let j: u32 = 0; j < listCount(consumers); j++) {
-      store<u64>(listAt(consumers, j), read64(), CONSUMER_ACTIVE);
-    }
-  }
 }
 
 /**

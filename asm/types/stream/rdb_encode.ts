@@ -12,7 +12,6 @@ import {
   thingSeq,
 } from "../../structures/id_tree";
 import {
-  CONSUMER_ACTIVE,
   GROUP_CONSUMERS,
   GROUP_UNOWNED,
   PENDING_DELIVERIES,
@@ -216,21 +215,4 @@ function encodePending(group: u32, owner: u32, more: u32, at: u32): u32 {
     putLength(load<u64>(one, PENDING_DELIVERIES));
   }
   return 0;
-}
-
-/**
- * When each consumer was given something last, which the form above has no place
- * for; behind that, how many bytes it takes. `readActiveTimes` reads it.
- */
-export function encodeActiveTimes(stream: u32): void {
-  const groups = load<u32>(stream, STREAM_GROUPS);
-  let times: u32 = 0;
-  for (let i: u32 = 0; i < listCount(groups); i++) {
-    const consumers = load<u32>(listAt(groups, i), GROUP_CONSUMERS);
-    for (let j: u32 = 0; j < listCount(consumers); j++) {
-      put64Bits(load<u64>(listAt(consumers, j), CONSUMER_ACTIVE));
-      times++;
-    }
-  }
-  put64Bits(times << 3);
 }

@@ -160,7 +160,7 @@ export const BITFIELD_CHANGED: i32 = 2;
 
 let result: i64 = 0;
 
-/** The reply to the last `bitfieldSet` or `bitfieldAdd`. */
+/** The reply to the last `bitfieldChange`. */
 export function bitfieldResult(): i64 {
   return result;
 }
@@ -187,10 +187,10 @@ function put(
 }
 
 /**
- * SET of BITFIELD, after `bitfieldRoom`: replies the old value. Returns one of
- * BITFIELD_*.
+ * SET or INCRBY of BITFIELD, after `bitfieldRoom`: the first replies the old value, and the
+ * second the new one. Returns one of BITFIELD_*.
  */
-export function bitfieldSet(
+export function bitfieldChange(
   db: u32,
   entry: u32,
   byte: u32,
@@ -198,33 +198,16 @@ export function bitfieldSet(
   bits: u32,
   isSigned: bool,
   overflow: u32,
-  value: i64,
+  operand: i64,
+  isAdding: bool,
 ): i32 {
   const old = stringField(entry, byte, bit, bits, isSigned);
+  const start = isAdding ? old : operand;
+  const delta = isAdding ? operand : 0;
   const fits = isSigned
-    ? fitSigned(value, 0, bits, overflow)
-    : fitUnsigned(<u64>value, 0, bits, overflow);
+    ? fitSigned(start, delta, bits, overflow)
+    : fitUnsigned(<u64>start, delta, bits, overflow);
   if (!fits && overflow == OVERFLOW_FAIL) return BITFIELD_FAILED;
-  result = old;
-  return put(db, entry, byte, bit, bits, old);
-}
-
-/** INCRBY of BITFIELD, likewise: replies the new value. */
-export function bitfieldAdd(
-  db: u32,
-  entry: u32,
-  byte: u32,
-  bit: u32,
-  bits: u32,
-  isSigned: bool,
-  overflow: u32,
-  delta: i64,
-): i32 {
-  const old = stringField(entry, byte, bit, bits, isSigned);
-  const fits = isSigned
-    ? fitSigned(old, delta, bits, overflow)
-    : fitUnsigned(<u64>old, delta, bits, overflow);
-  if (!fits && overflow == OVERFLOW_FAIL) return BITFIELD_FAILED;
-  result = fitted;
+  result = isAdding ? fitted : old;
   return put(db, entry, byte, bit, bits, old);
 }

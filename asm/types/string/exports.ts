@@ -23,11 +23,10 @@ export {
 } from "./bitmap";
 export { bitmapOp } from "./bitop";
 export {
-  bitfieldAdd,
+  bitfieldChange,
   bitfieldGet,
   bitfieldResult,
   bitfieldRoom,
-  bitfieldSet,
   stringField,
 } from "./bitfield";
 export { stringRoom } from "./string_edit";

@@ -60,7 +60,13 @@ export function giveNode(graph: Graph, number: u32): bool {
  * is that of a Hadamard matrix.
  */
 export function matrixValue(input: u32, row: u32, column: u32): f32 {
-  const scale = <f32>(1 / Math.sqrt(<f64>input));
+  return matrixSigned(<f32>(1 / Math.sqrt(<f64>input)), row, column);
+}
+
+/** The same from the first component, for loops. */
+// @ts-ignore: decorator
+@inline
+export function matrixSigned(scale: f32, row: u32, column: u32): f32 {
   return popcnt(row & column) & 1 ? -scale : scale;
 }
 
@@ -73,9 +79,7 @@ export function projectGiven(components: u32, matrix: u32): void {
     for (let column: u32 = 0; column < input; column++) {
       const factor = matrix != 0
         ? load<f32>(matrix + (row * input + column << 2))
-        : popcnt(row & column) & 1
-        ? -scale
-        : scale;
+        : matrixSigned(scale, row, column);
       sum += factor * load<f32>(given + (column << 2));
     }
     store<f32>(work + (row << 2), sum);

@@ -13,7 +13,7 @@ import { putModuleBytes, readModuleUnsigned } from "../../rdb/module_value";
 import { outReserve, putLength } from "../../rdb/out";
 import { problem, PROBLEM_MEMORY, PROBLEM_SHORT, PROBLEM_VECTORS, problemNote, problemReset } from "../../rdb/problem";
 import { DIMENSION_MAX } from "../../structures/hnsw/layout";
-import { matrixValue } from "./given";
+import { matrixSigned, matrixValue } from "./given";
 import { graphOf, SET_INPUT, SET_MATRIX } from "./layout";
 
 /** The name of the module type, Redis's version of its encoding, and that of a set without its matrix. */
@@ -43,7 +43,7 @@ function usualCount(ptr: u32, count: u32, columns: u32, first: u64): u32 {
   let row = <u32>(first / columns);
   let column = <u32>(first % columns);
   for (let i: u32 = 0; i < count; i++) {
-    if (load<f32>(ptr + (i << 2)) != (popcnt(row & column) & 1 ? -scale : scale)) return i;
+    if (load<f32>(ptr + (i << 2)) != matrixSigned(scale, row, column)) return i;
     if (++column < columns) continue;
     column = 0;
     row++;
@@ -68,7 +68,7 @@ export function putMatrix(set: u32): void {
   for (let row: u32 = 0; row < rows; row++) {
     const to = outReserve(columns << 2);
     for (let column: u32 = 0; column < columns && to != 0; column++) {
-      store<f32>(to + (column << 2), popcnt(row & column) & 1 ? -scale : scale);
+      store<f32>(to + (column << 2), matrixSigned(scale, row, column));
     }
   }
 }

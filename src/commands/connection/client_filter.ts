@@ -123,7 +123,7 @@ function ipOf(address: string): string {
 /** The clients that match. */
 export type ChosenClients = Iterable<Client>;
 
-/** See the top of the file. */
+/** The conditions of `CLIENT LIST` or `CLIENT KILL`, all of which a client must meet. */
 class Filter {
   /** The last one of a kind counts. */
   readonly tests = new Map<string, Test>();

@@ -21,18 +21,22 @@ const CONDITION = oneOf("condition", [
   token("lt", "LT"),
 ], { since: "7.0.0", optional: true });
 
-/** `EXPIRE` */
-export const expire: CommandSpec = {
-  name: "expire",
-  summary: "Makes a key expire after some seconds.",
-  since: "1.0.0",
+const EXPIRE = {
   group: "generic",
   complexity: "O(log N) for N keys with a TTL",
   arity: -3,
   flags: ["write", "fast"],
   acl: ["keyspace"],
-  history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   keys: [keyAt(1, "RW", "update")],
+} as const;
+
+/** `EXPIRE` */
+export const expire: CommandSpec = {
+  name: "expire",
+  summary: "Makes a key expire after some seconds.",
+  since: "1.0.0",
+  ...EXPIRE,
+  history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   arguments: [key("key"), integer("seconds"), CONDITION],
   handler: expireHandler,
 };
@@ -42,13 +46,8 @@ export const pexpire: CommandSpec = {
   name: "pexpire",
   summary: "Makes a key expire after some milliseconds.",
   since: "2.6.0",
-  group: "generic",
-  complexity: "O(log N) for N keys with a TTL",
-  arity: -3,
-  flags: ["write", "fast"],
-  acl: ["keyspace"],
+  ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("milliseconds"), CONDITION],
   handler: pexpireHandler,
 };
@@ -58,13 +57,8 @@ export const expireat: CommandSpec = {
   name: "expireat",
   summary: "Makes a key expire at a Unix time in seconds.",
   since: "1.2.0",
-  group: "generic",
-  complexity: "O(log N) for N keys with a TTL",
-  arity: -3,
-  flags: ["write", "fast"],
-  acl: ["keyspace"],
+  ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), unixTime("unix-time-seconds"), CONDITION],
   handler: expireatHandler,
 };
@@ -74,13 +68,8 @@ export const pexpireat: CommandSpec = {
   name: "pexpireat",
   summary: "Makes a key expire at a Unix time in milliseconds.",
   since: "2.6.0",
-  group: "generic",
-  complexity: "O(log N) for N keys with a TTL",
-  arity: -3,
-  flags: ["write", "fast"],
-  acl: ["keyspace"],
+  ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), unixTime("unix-time-milliseconds"), CONDITION],
   traits: { inStream: { expiryAt: 2 } },
   handler: pexpireatHandler,

@@ -8,10 +8,7 @@ import { ENCODING_INT } from "../../core/mod.ts";
 import { typeOfEntry } from "../../types/derived.ts";
 import { isString } from "../../types/string/tag.ts";
 
-const objectEncoding: CommandSpec = {
-  name: "encoding",
-  summary: "Names a value's encoding, in Redis's terms.",
-  since: "2.2.3",
+const OF_A_KEY = {
   group: "generic",
   complexity: "O(1)",
   arity: 3,
@@ -20,6 +17,13 @@ const objectEncoding: CommandSpec = {
   tips: ["nondeterministic_output"],
   keys: [keyAt(2, "RO")],
   arguments: [key("key")],
+} as const;
+
+const objectEncoding: CommandSpec = {
+  name: "encoding",
+  summary: "Names a value's encoding, in Redis's terms.",
+  since: "2.2.3",
+  ...OF_A_KEY,
   handler: objectEncodingHandler,
 };
 
@@ -27,14 +31,7 @@ const objectFreq: CommandSpec = {
   name: "freq",
   summary: "Reports a key's LFU counter.",
   since: "4.0.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 3,
-  flags: ["readonly"],
-  acl: ["keyspace"],
-  tips: ["nondeterministic_output"],
-  keys: [keyAt(2, "RO")],
-  arguments: [key("key")],
+  ...OF_A_KEY,
   handler: objectFreqHandler,
 };
 
@@ -54,14 +51,7 @@ const objectIdletime: CommandSpec = {
   name: "idletime",
   summary: "Reports how many seconds a key has been unused.",
   since: "2.2.3",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 3,
-  flags: ["readonly"],
-  acl: ["keyspace"],
-  tips: ["nondeterministic_output"],
-  keys: [keyAt(2, "RO")],
-  arguments: [key("key")],
+  ...OF_A_KEY,
   handler: objectIdletimeHandler,
 };
 
@@ -69,14 +59,7 @@ const objectRefcount: CommandSpec = {
   name: "refcount",
   summary: "Reports the reference count that Redis would have for a value.",
   since: "2.2.3",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 3,
-  flags: ["readonly"],
-  acl: ["keyspace"],
-  tips: ["nondeterministic_output"],
-  keys: [keyAt(2, "RO")],
-  arguments: [key("key")],
+  ...OF_A_KEY,
   handler: objectRefcountHandler,
 };
 

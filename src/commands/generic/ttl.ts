@@ -4,20 +4,24 @@ import { bigNowMs } from "../../framework/integers.ts";
 import type { Call } from "../../framework/call.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 
-/** `TTL` */
-export const ttl: CommandSpec = {
-  name: "ttl",
-  summary: "Reports how many seconds a key has left.",
-  since: "1.0.0",
+const TTL = {
   group: "generic",
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
   acl: ["keyspace"],
-  tips: ["nondeterministic_output"],
-  history: [["2.8.0", "A missing key gives -2."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
+} as const;
+
+/** `TTL` */
+export const ttl: CommandSpec = {
+  name: "ttl",
+  summary: "Reports how many seconds a key has left.",
+  since: "1.0.0",
+  ...TTL,
+  tips: ["nondeterministic_output"],
+  history: [["2.8.0", "A missing key gives -2."]],
   handler: ttlHandler,
 };
 
@@ -26,15 +30,9 @@ export const pttl: CommandSpec = {
   name: "pttl",
   summary: "Reports how many milliseconds a key has left.",
   since: "2.6.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  acl: ["keyspace"],
+  ...TTL,
   tips: ["nondeterministic_output"],
   history: [["2.8.0", "A missing key gives -2."]],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
   handler: pttlHandler,
 };
 
@@ -43,13 +41,7 @@ export const expiretime: CommandSpec = {
   name: "expiretime",
   summary: "Reports when a key expires, in Unix seconds.",
   since: "7.0.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  acl: ["keyspace"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
+  ...TTL,
   handler: expiretimeHandler,
 };
 
@@ -58,13 +50,7 @@ export const pexpiretime: CommandSpec = {
   name: "pexpiretime",
   summary: "Reports when a key expires, in Unix milliseconds.",
   since: "7.0.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  acl: ["keyspace"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
+  ...TTL,
   handler: pexpiretimeHandler,
 };
 

@@ -30,7 +30,7 @@ function isJson(work: () => void): boolean {
   }
 }
 
-/** See the top of the file. */
+/** Builds, reads and edits the documents that the LSM engine keeps in pages. */
 export class PagedDocuments {
   /** Whoever has used a document clears it. */
   readonly slot: FragmentSlot;

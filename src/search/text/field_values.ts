@@ -1,5 +1,6 @@
 /** Converts what a hash or a JSON document holds to the values of a field's type. */
 
+import { toBfloat16 } from "../../json/mod.ts";
 import { toBytes, trimAscii } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import { validShape } from "../geometry/shape.ts";
@@ -212,29 +213,13 @@ function vectorFromBlob(field: VectorField, blob: string): Uint8Array {
   );
 }
 
-/** The bits of the nearest IEEE 754 half-precision number, ties to even. */
-function toFloat16(value: number): number {
-  const size = Math.abs(value);
-  const exponent = Math.max(Math.floor(Math.log2(size)), -14);
-  // Doubles from 2 ** 52 on are integers, so that the addition rounds.
-  const significand = size * 2 ** (10 - exponent) + 2 ** 52 - 2 ** 52;
-  const bits = Math.min((exponent + 14) * 1024 + significand, 0x7c00);
-  return value < 0 ? 0x8000 | bits : bits;
-}
-
-/** The upper half of the nearest single-precision number, ties to even. */
-function toBfloat16(value: number): number {
-  const [bits] = new Uint32Array(Float32Array.of(value).buffer);
-  return bits + 0x7fff + (bits >>> 16 & 1) >>> 16;
-}
-
 const ENCODERS: Record<
   VectorField["component"],
   (numbers: number[]) => { buffer: ArrayBuffer }
 > = {
   FLOAT32: (numbers) => new Float32Array(numbers),
   FLOAT64: (numbers) => new Float64Array(numbers),
-  FLOAT16: (numbers) => Uint16Array.from(numbers, toFloat16),
+  FLOAT16: (numbers) => new Float16Array(numbers),
   BFLOAT16: (numbers) => Uint16Array.from(numbers, toBfloat16),
   INT8: (numbers) => new Int8Array(numbers),
   UINT8: (numbers) => new Uint8Array(numbers),

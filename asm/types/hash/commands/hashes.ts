@@ -206,9 +206,10 @@ function isSteady(entry: u32): bool {
   return hashNextExpiry(entryEncoding(entry), valuePtr(entry)) == 0;
 }
 
-/** Replies with all fields, values, or both as a map. */
+/** Replies with all fields, values, or both as a map; `entry` is 0 for a missing key. */
 export function hashAllReply(entry: u32, what: u32): void {
   const both = what == (REPLY_FIELDS | REPLY_VALUES);
+  if (entry == 0) return both ? replyMap(0) : replyArray(0);
   const steady = isSteady(entry);
   let handle: u32 = 0;
   if (!steady) handle = replyDeferred();

@@ -9,7 +9,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
-import { FIELD_EXPIRED, FIELD_FOUND, findField } from "./_fields.ts";
+import { FIELD_FOUND, findField } from "./_fields.ts";
 
 /** `HGET` */
 export const hget: CommandSpec = {
@@ -23,7 +23,7 @@ export const hget: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("field")],
-  handler: hgetHandler,
+  handler: (call) => getFields(call, false),
 };
 
 /** `HMGET` */
@@ -38,7 +38,7 @@ export const hmget: CommandSpec = {
   acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("field", MULTIPLE)],
-  handler: hmgetHandler,
+  handler: (call) => getFields(call, true),
 };
 
 /** `HEXISTS` */
@@ -86,11 +86,7 @@ export const hstrlen: CommandSpec = {
   handler: hstrlenHandler,
 };
 
-/** `HKEYS` */
-export const hkeys: CommandSpec = {
-  name: "hkeys",
-  summary: "Lists a hash's field names.",
-  since: "2.0.0",
+const GET_ALL = {
   group: "hash",
   complexity: "O(N) for N fields",
   arity: 2,
@@ -99,7 +95,15 @@ export const hkeys: CommandSpec = {
   tips: ["nondeterministic_output_order"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
-  handler: hkeysHandler,
+} as const;
+
+/** `HKEYS` */
+export const hkeys: CommandSpec = {
+  name: "hkeys",
+  summary: "Lists a hash's field names.",
+  since: "2.0.0",
+  ...GET_ALL,
+  handler: (call) => getAll(call, REPLY_FIELDS),
 };
 
 /** `HVALS` */
@@ -107,15 +111,8 @@ export const hvals: CommandSpec = {
   name: "hvals",
   summary: "Lists a hash's values.",
   since: "2.0.0",
-  group: "hash",
-  complexity: "O(N) for N fields",
-  arity: 2,
-  flags: ["readonly"],
-  acl: ["hash"],
-  tips: ["nondeterministic_output_order"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
-  handler: hvalsHandler,
+  ...GET_ALL,
+  handler: (call) => getAll(call, REPLY_VALUES),
 };
 
 /** `HGETALL` */
@@ -123,32 +120,15 @@ export const hgetall: CommandSpec = {
   name: "hgetall",
   summary: "Lists a hash's fields with their values.",
   since: "2.0.0",
-  group: "hash",
-  complexity: "O(N) for N fields",
-  arity: 2,
-  flags: ["readonly"],
-  acl: ["hash"],
-  tips: ["nondeterministic_output_order"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
-  handler: hgetallHandler,
+  ...GET_ALL,
+  handler: (call) => getAll(call, REPLY_FIELDS | REPLY_VALUES),
 };
 
-function hgetHandler(call: Call): void {
+/** `HGET` is `HMGET` of one field without the array. */
+function getFields(call: Call, isArray: boolean): void {
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;
-  if (entry === 0) return call.reply.null();
-  const ptr = call.argPtr(2);
-  const length = call.argLength(2);
-  if (call.x.hashGetReply(entry, ptr, length) !== FIELD_EXPIRED) return;
-  call.keyspace.expireField(call.db, entry, ptr, length);
-  call.reply.null();
-}
-
-function hmgetHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  call.reply.array(call.argc - 2);
+  if (isArray) call.reply.array(call.argc - 2);
   const next = entry === 0 ? 2 : replyUntilGone(call, entry);
   for (let index = next; index < call.argc; index++) call.reply.null();
 }
@@ -180,7 +160,6 @@ function replyUntilGone(call: Call, entry: number): number {
 function hexistsHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;
-  if (entry === 0) return call.reply.integer(0);
   call.reply.flag(findField(call, entry, 2) === FIELD_FOUND);
 }
 
@@ -195,30 +174,14 @@ function hstrlenHandler(call: Call): void {
   const { x } = call;
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;
-  if (entry === 0) return call.reply.integer(0);
   if (findField(call, entry, 2) === FIELD_FOUND) {
     x.hashFoundView(entry);
     call.reply.integer(x.hashValueLength() >>> 0);
   } else call.reply.integer(0);
 }
 
-function hkeysHandler(call: Call): void {
+/** `what` has the bits REPLY_FIELDS and REPLY_VALUES. */
+function getAll(call: Call, what: number): void {
   const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  if (entry === 0) return call.reply.array(0);
-  call.x.hashAllReply(entry, REPLY_FIELDS);
-}
-
-function hvalsHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  if (entry === 0) return call.reply.array(0);
-  call.x.hashAllReply(entry, REPLY_VALUES);
-}
-
-function hgetallHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  if (entry === 0) return call.reply.map(0);
-  call.x.hashAllReply(entry, REPLY_FIELDS | REPLY_VALUES);
+  if (entry !== WRONG) call.x.hashAllReply(entry, what);
 }

@@ -18,6 +18,7 @@ import {
   writeBson,
 } from "../../../json/mod.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
+import { allOrNone } from "../../../framework/all_or_none.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -155,11 +156,12 @@ function isCondition(word: string): word is "nx" | "xx" {
 
 /** Effect that storing at a path has on a document. */
 function findUpdates(
-  path: JsonPath,
+  text: string,
   root: JsonValue,
   condition: Condition,
   work: JsonWork,
 ): Update[] {
+  const path = compilePath(text, work);
   if (condition !== "nx") {
     const found = path.find(root, work);
     if (found.length > 0) {
@@ -190,13 +192,13 @@ function applyUpdates(
   edit: JsonEdit,
   updates: readonly Update[],
   value: Span,
-  replace: (location: JsonLocation, value: Span) => boolean,
+  how: "replaceAt" | "merge" = "replaceAt",
 ): boolean {
   let isChanged = false;
   edit.reserve(updates.length, value);
   for (const { location, newKey } of updates) {
     if (newKey === undefined) {
-      isChanged = replace(location, value) || isChanged;
+      isChanged = edit[how](location, value) || isChanged;
       continue;
     }
     const object = edit.valueAt(location);
@@ -286,19 +288,8 @@ function setHandler(call: Call): void {
     throw new JsonError(NEW_AT_ROOT);
   }
   const isStored = json.edit(db, entry, (edit) => {
-    const { root } = edit.document;
-    const updates = findUpdates(
-      compilePath(text, json.work),
-      root,
-      condition,
-      json.work,
-    );
-    return applyUpdates(
-      edit,
-      updates,
-      json.spanOf(document),
-      (location, each) => edit.replaceAt(location, each),
-    );
+    const updates = findUpdates(text, edit.document.root, condition, json.work);
+    return applyUpdates(edit, updates, json.spanOf(document));
   });
   replyStored(call, isStored);
 }
@@ -321,13 +312,7 @@ function actionAt(call: Call, index: number): Action {
     return { index, document: documentAt(call, index + 2) };
   }
   if (entry === 0) throw new JsonError(NEW_AT_ROOT);
-  const { root } = json.of(entry);
-  const updates = findUpdates(
-    compilePath(text, json.work),
-    root,
-    undefined,
-    json.work,
-  );
+  const updates = findUpdates(text, json.of(entry).root, undefined, json.work);
   return { index, value: valueAt(call, index + 2), updates };
 }
 
@@ -346,34 +331,14 @@ function act(call: Call, action: Action): Outcome {
     json.replace(db, entry, action.document);
     return "changed";
   }
-  const isStored = json.edit(db, entry, (edit) => {
-    const replace = (location: JsonLocation, each: Span) =>
-      edit.replaceAt(location, each);
-    return applyUpdates(edit, action.updates, action.value, replace);
-  });
+  const isStored = json.edit(
+    db,
+    entry,
+    (edit) => applyUpdates(edit, action.updates, action.value),
+  );
   // RedisJSON drops such a value, and stores the others.
   if (!isStored && !call.isPropagated) throw new JsonError(NO_PATH);
   return isStored ? "changed" : "unchanged";
-}
-
-/** All actions, or none and what made one fail is thrown. */
-function actAll(call: Call, actions: readonly Action[]): Outcome[] {
-  const { x } = call;
-  const dirty = x.dirtyCount();
-  const isNested = x.undoIsOpen() !== 0;
-  const mark = isNested ? x.undoMark() : 0;
-  if (!isNested) x.undoBegin();
-  let outcomes: Outcome[];
-  try {
-    outcomes = actions.map((action) => act(call, action));
-  } catch (error) {
-    const isUndone = x.undoRollback(mark) !== 0;
-    x.dirtyAdd(dirty - x.dirtyCount());
-    if (!isUndone) throw new Error("no memory to undo JSON.MSET");
-    throw error;
-  }
-  if (!isNested) x.undoCommit();
-  return outcomes;
 }
 
 function msetHandler(call: Call): void {
@@ -382,7 +347,11 @@ function msetHandler(call: Call): void {
   }
   const actions: Action[] = [];
   for (let i = 1; i < call.argc; i += 3) actions.push(actionAt(call, i));
-  const outcomes = actAll(call, actions);
+  const outcomes: Outcome[] = [];
+  allOrNone(call, () => {
+    for (const action of actions) outcomes.push(act(call, action));
+    return 0;
+  });
   actions.forEach(({ index }, place) => {
     if (outcomes[place] === "new") call.notify("new", "new", index);
     if (outcomes[place] !== "unchanged") {
@@ -407,19 +376,8 @@ function mergeHandler(call: Call): void {
   const value = json.spanOf(document);
   const isMerged = json.edit(db, entry, (edit) => {
     if (isRoot) return edit.merge([], value);
-    const { root } = edit.document;
-    const updates = findUpdates(
-      compilePath(text, json.work),
-      root,
-      undefined,
-      json.work,
-    );
-    return applyUpdates(
-      edit,
-      updates,
-      value,
-      (location, patch) => edit.merge(location, patch),
-    );
+    const updates = findUpdates(text, edit.document.root, undefined, json.work);
+    return applyUpdates(edit, updates, value, "merge");
   });
   replyStored(call, isMerged);
 }

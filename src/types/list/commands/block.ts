@@ -17,18 +17,12 @@ import { secondsAt } from "../../../framework/blocking_timeout.ts";
 import { countedKeys } from "../../_arguments.ts";
 import { readMultiPop, waitToPop } from "../../_pops.ts";
 
-/** `BLPOP` */
-export const blpop: CommandSpec = {
-  name: "blpop",
-  summary:
-    "Pops the head of the first non-empty list, waiting if all are empty.",
-  since: "2.0.0",
+const BLOCKING_POP = {
   group: "list",
   complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "blocking"],
   acl: ["list"],
-  history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: {
@@ -36,6 +30,16 @@ export const blpop: CommandSpec = {
     timeoutMs: secondsAt(-1),
     spanning: "first pop",
   },
+} as const;
+
+/** `BLPOP` */
+export const blpop: CommandSpec = {
+  name: "blpop",
+  summary:
+    "Pops the head of the first non-empty list, waiting if all are empty.",
+  since: "2.0.0",
+  ...BLOCKING_POP,
+  history: [["6.0.0", "The timeout can have a fraction."]],
   handler: (call) => blockingPop(call, true),
 };
 
@@ -45,19 +49,8 @@ export const brpop: CommandSpec = {
   summary:
     "Pops the tail of the first non-empty list, waiting if all are empty.",
   since: "2.0.0",
-  group: "list",
-  complexity: "O(N) for N keys",
-  arity: -3,
-  flags: ["write", "blocking"],
-  acl: ["list"],
+  ...BLOCKING_POP,
   history: [["6.0.0", "The timeout can have a fraction."]],
-  keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
-  arguments: [key("key", MULTIPLE), double("timeout")],
-  traits: {
-    duration: "bounded",
-    timeoutMs: secondsAt(-1),
-    spanning: "first pop",
-  },
   handler: (call) => blockingPop(call, false),
 };
 

@@ -14,23 +14,27 @@ import { TYPE_LIST } from "../../../core/mod.ts";
 import { countedKeys } from "../../_arguments.ts";
 import { type MultiPop, readMultiPop } from "../../_pops.ts";
 
-/** `LPOP` */
-export const lpop: CommandSpec = {
-  name: "lpop",
-  summary: "Takes elements off a list's head.",
-  since: "1.0.0",
+const POP = {
   group: "list",
   complexity: "O(N) for N elements popped",
   arity: -2,
   flags: ["write", "fast"],
   acl: ["list"],
-  history: [["6.2.0", "Takes a count."]],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [
     key("key"),
     integer("count", { since: "6.2.0", optional: true }),
   ],
   traits: { duration: "unbounded" },
+} as const;
+
+/** `LPOP` */
+export const lpop: CommandSpec = {
+  name: "lpop",
+  summary: "Takes elements off a list's head.",
+  since: "1.0.0",
+  ...POP,
+  history: [["6.2.0", "Takes a count."]],
   handler: (call) => pop(call, true),
 };
 
@@ -39,18 +43,8 @@ export const rpop: CommandSpec = {
   name: "rpop",
   summary: "Takes elements off a list's tail.",
   since: "1.0.0",
-  group: "list",
-  complexity: "O(N) for N elements popped",
-  arity: -2,
-  flags: ["write", "fast"],
-  acl: ["list"],
+  ...POP,
   history: [["6.2.0", "Takes a count."]],
-  keys: [keyAt(1, "RW", "access", "delete")],
-  arguments: [
-    key("key"),
-    integer("count", { since: "6.2.0", optional: true }),
-  ],
-  traits: { duration: "unbounded" },
   handler: (call) => pop(call, false),
 };
 

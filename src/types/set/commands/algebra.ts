@@ -12,19 +12,23 @@ import {
 } from "../../../framework/spec.ts";
 import { gather, OF_ALL_MEMBERS, OF_THE_SMALLEST } from "./_operands.ts";
 
-/** `SUNION` */
-export const sunion: CommandSpec = {
-  name: "sunion",
-  summary: "Lists the members that are in any of the sets.",
-  since: "1.0.0",
+const REPLYING = {
   group: "set",
-  complexity: OF_ALL_MEMBERS,
   arity: -2,
   flags: ["readonly"],
   acl: ["set"],
   tips: ["nondeterministic_output_order"],
   keys: [keyRange(1, -1, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE)],
+} as const;
+
+/** `SUNION` */
+export const sunion: CommandSpec = {
+  name: "sunion",
+  summary: "Lists the members that are in any of the sets.",
+  since: "1.0.0",
+  ...REPLYING,
+  complexity: OF_ALL_MEMBERS,
   handler: sunionHandler,
 };
 
@@ -33,14 +37,8 @@ export const sinter: CommandSpec = {
   name: "sinter",
   summary: "Lists the members that all the sets share.",
   since: "1.0.0",
-  group: "set",
+  ...REPLYING,
   complexity: OF_THE_SMALLEST,
-  arity: -2,
-  flags: ["readonly"],
-  acl: ["set"],
-  tips: ["nondeterministic_output_order"],
-  keys: [keyRange(1, -1, 1, "RO", "access")],
-  arguments: [key("key", MULTIPLE)],
   handler: sinterHandler,
 };
 
@@ -49,14 +47,8 @@ export const sdiff: CommandSpec = {
   name: "sdiff",
   summary: "Lists the members that only the first set has.",
   since: "1.0.0",
-  group: "set",
+  ...REPLYING,
   complexity: OF_ALL_MEMBERS,
-  arity: -2,
-  flags: ["readonly"],
-  acl: ["set"],
-  tips: ["nondeterministic_output_order"],
-  keys: [keyRange(1, -1, 1, "RO", "access")],
-  arguments: [key("key", MULTIPLE)],
   handler: sdiffHandler,
 };
 
@@ -65,18 +57,22 @@ const DESTINATION_AND_KEYS = [
   key("key", { keySpecIndex: 1, multiple: true }),
 ];
 
-/** `SUNIONSTORE` */
-export const sunionstore: CommandSpec = {
-  name: "sunionstore",
-  summary: "Stores the members that are in any of the sets.",
-  since: "1.0.0",
+const STORING = {
   group: "set",
-  complexity: OF_ALL_MEMBERS,
   arity: -3,
   flags: ["write", "denyoom"],
   acl: ["set"],
   keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
   arguments: DESTINATION_AND_KEYS,
+} as const;
+
+/** `SUNIONSTORE` */
+export const sunionstore: CommandSpec = {
+  name: "sunionstore",
+  summary: "Stores the members that are in any of the sets.",
+  since: "1.0.0",
+  ...STORING,
+  complexity: OF_ALL_MEMBERS,
   handler: sunionstoreHandler,
 };
 
@@ -85,13 +81,8 @@ export const sinterstore: CommandSpec = {
   name: "sinterstore",
   summary: "Stores the members that all the sets share.",
   since: "1.0.0",
-  group: "set",
+  ...STORING,
   complexity: OF_THE_SMALLEST,
-  arity: -3,
-  flags: ["write", "denyoom"],
-  acl: ["set"],
-  keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
-  arguments: DESTINATION_AND_KEYS,
   handler: sinterstoreHandler,
 };
 
@@ -100,13 +91,8 @@ export const sdiffstore: CommandSpec = {
   name: "sdiffstore",
   summary: "Stores the members that only the first set has.",
   since: "1.0.0",
-  group: "set",
+  ...STORING,
   complexity: OF_ALL_MEMBERS,
-  arity: -3,
-  flags: ["write", "denyoom"],
-  acl: ["set"],
-  keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
-  arguments: DESTINATION_AND_KEYS,
   handler: sdiffstoreHandler,
 };
 
@@ -128,12 +114,9 @@ function sdiffHandler(call: Call): void {
 }
 
 function sunionstoreHandler(call: Call): void {
-  if (gather(call, 2, call.argc) === undefined) return;
-  store(
-    call,
-    (ptr, length) => call.x.setUnionStore(call.db, ptr, length),
-    "sunionstore",
-  );
+  if (gather(call, 2, call.argc) !== undefined) {
+    store(call, call.x.setUnionStore);
+  }
 }
 
 function sinterstoreHandler(call: Call): void {
@@ -144,20 +127,13 @@ function sinterstoreHandler(call: Call): void {
     call.reply.integer(0);
     return;
   }
-  store(
-    call,
-    (ptr, length) => call.x.setInterStore(call.db, ptr, length),
-    "sinterstore",
-  );
+  store(call, call.x.setInterStore);
 }
 
 function sdiffstoreHandler(call: Call): void {
-  if (gather(call, 2, call.argc) === undefined) return;
-  store(
-    call,
-    (ptr, length) => call.x.setDiffStore(call.db, ptr, length),
-    "sdiffstore",
-  );
+  if (gather(call, 2, call.argc) !== undefined) {
+    store(call, call.x.setDiffStore);
+  }
 }
 
 /**
@@ -166,14 +142,13 @@ function sdiffstoreHandler(call: Call): void {
  */
 function store(
   call: Call,
-  run: (ptr: number, length: number) => number,
-  event: string,
+  run: (db: number, ptr: number, length: number) => number,
 ): void {
   const old = call.keyspace.typeOf(call.lookupWrite(1));
-  const size = run(call.argPtr(1), call.argLength(1));
+  const size = run(call.db, call.argPtr(1), call.argLength(1));
   if (size < 0) throw new OutOfMemory();
   if (size > 0) call.notifyPut(old, 1);
   call.reply.integer(size);
-  if (size > 0) call.notify("set", event, 1);
+  if (size > 0) call.notify("set", call.entry.fullName, 1);
   else call.keyspace.delete(call.db, call.argPtr(1), call.argLength(1));
 }

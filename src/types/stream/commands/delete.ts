@@ -45,7 +45,7 @@ export const xackdel: CommandSpec = {
     REFERENCES_ARGUMENT,
     IDS_ARGUMENT,
   ],
-  handler: xackdelHandler,
+  handler: (call) => deleteEntries(call, true),
 };
 
 /** `XDELEX` */
@@ -61,7 +61,7 @@ export const xdelex: CommandSpec = {
   acl: ["stream"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), REFERENCES_ARGUMENT, IDS_ARGUMENT],
-  handler: xdelexHandler,
+  handler: (call) => deleteEntries(call, false),
 };
 
 interface DeleteOptions {
@@ -111,47 +111,27 @@ function replyNone(call: Call, ids: number): void {
   for (let i = 0; i < ids; i++) call.reply.integer(-1);
 }
 
-function finish(call: Call, deleted: number): void {
+/** `XDELEX`, and with a group `XACKDEL`. */
+function deleteEntries(call: Call, hasGroup: boolean): void {
+  const entry = call.lookupWriteOf(1, TYPE_STREAM);
+  if (entry === WRONG) return;
+  const options = readOptions(call, hasGroup ? 3 : 2);
+  if (options === undefined) return;
+  const { references, firstId, ids } = options;
+  const group = hasGroup ? groupOf(call, entry, 2)?.group : 0;
+  if (entry === 0 || group === undefined) return replyNone(call, ids);
+  if (!needIds(call, firstId, ids)) return;
+  const { db, x } = call;
+  noteDeleted(call);
+  const deleted = x.streamDeleteReferenced(
+    db,
+    entry,
+    group,
+    firstId,
+    ids,
+    references,
+  );
   if (deleted < 0) call.keyspace.need(0);
   call.translate(() => tellDeleted(call));
   if (deleted > 0) call.notify("stream", "xdel", 1);
-}
-
-function xdelexHandler(call: Call): void {
-  const entry = call.lookupWriteOf(1, TYPE_STREAM);
-  if (entry === WRONG) return;
-  const options = readOptions(call, 2);
-  if (options === undefined) return;
-  const { references, firstId, ids } = options;
-  if (entry === 0) {
-    replyNone(call, ids);
-    return;
-  }
-  if (!needIds(call, firstId, ids)) return;
-  const { db, x } = call;
-  noteDeleted(call);
-  finish(
-    call,
-    x.streamDeleteReferenced(db, entry, 0, firstId, ids, references),
-  );
-}
-
-function xackdelHandler(call: Call): void {
-  const entry = call.lookupWriteOf(1, TYPE_STREAM);
-  if (entry === WRONG) return;
-  const options = readOptions(call, 3);
-  if (options === undefined) return;
-  const { references, firstId, ids } = options;
-  const group = groupOf(call, entry, 2)?.group;
-  if (group === undefined) {
-    replyNone(call, ids);
-    return;
-  }
-  if (!needIds(call, firstId, ids)) return;
-  const { db, x } = call;
-  noteDeleted(call);
-  finish(
-    call,
-    x.streamDeleteReferenced(db, entry, group, firstId, ids, references),
-  );
 }

@@ -322,8 +322,7 @@ function writeAll(
 function write(call: Call, entry: number, operation: Operation): number {
   const { x } = call;
   const { name, byte, bit, bits, isSigned, overflow, operand } = operation;
-  const change = name === "set" ? x.bitfieldSet : x.bitfieldAdd;
-  return change(
+  return x.bitfieldChange(
     call.db,
     entry,
     byte,
@@ -332,5 +331,6 @@ function write(call: Call, entry: number, operation: Operation): number {
     isSigned,
     overflow,
     operand,
+    name !== "set",
   );
 }

@@ -1,5 +1,6 @@
 /** Storing several strings, or none. */
 
+import { allOrNone } from "../../../framework/all_or_none.ts";
 import type { Call } from "../../../framework/call.ts";
 import { KEEPTTL } from "./_expiry_options.ts";
 
@@ -17,26 +18,16 @@ export function storePairs(
   bits: number,
   whenMs?: bigint,
 ): void {
-  const { x } = call;
   const { keyspace } = call;
   const oldTypes: number[] | undefined = keyspace.hasListeners ? [] : undefined;
-  const dirty = x.dirtyCount();
-  const isNested = x.undoIsOpen() !== 0;
-  const mark = isNested ? x.undoMark() : 0;
-  if (!isNested) x.undoBegin();
-  try {
+  allOrNone(call, () => {
     for (let index = start; index < end; index += 2) {
       const entry = call.lookupWrite(index);
       oldTypes?.push(keyspace.typeOf(entry));
       keyspace.need(storePair(call, index, bits, whenMs));
     }
-  } catch (error) {
-    const isUndone = x.undoRollback(mark) !== 0;
-    x.dirtyAdd(dirty - x.dirtyCount());
-    if (!isUndone) throw new Error("no memory to undo MSET");
-    throw error;
-  }
-  if (!isNested) x.undoCommit();
+    return 0;
+  });
   if (oldTypes === undefined) return;
   for (let index = start; index < end; index += 2) {
     call.notifyPut(oldTypes[(index - start) / 2], index);

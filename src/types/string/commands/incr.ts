@@ -22,17 +22,21 @@ import { KEEP_EXPIRY, notifyStored } from "./_values.ts";
 
 const I64_MIN = -0x8000000000000000n;
 
+const INCREMENT = {
+  group: "string",
+  complexity: "O(1)",
+  flags: ["write", "denyoom", "fast"],
+  acl: ["string"],
+  keys: [keyAt(1, "RW", "access", "update")],
+} as const;
+
 /** `INCR` */
 export const incr: CommandSpec = {
   name: "incr",
   summary: "Adds 1 to a counter; a missing key counts as 0.",
   since: "1.0.0",
-  group: "string",
-  complexity: "O(1)",
+  ...INCREMENT,
   arity: 2,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key")],
   handler: (call) => add(call, 1n),
 };
@@ -42,12 +46,8 @@ export const decr: CommandSpec = {
   name: "decr",
   summary: "Subtracts 1 from a counter; a missing key counts as 0.",
   since: "1.0.0",
-  group: "string",
-  complexity: "O(1)",
+  ...INCREMENT,
   arity: 2,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key")],
   handler: (call) => add(call, -1n),
 };
@@ -57,12 +57,8 @@ export const incrby: CommandSpec = {
   name: "incrby",
   summary: "Adds an integer to a counter; a missing key counts as 0.",
   since: "1.0.0",
-  group: "string",
-  complexity: "O(1)",
+  ...INCREMENT,
   arity: 3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("increment")],
   handler: incrbyHandler,
 };
@@ -72,12 +68,8 @@ export const decrby: CommandSpec = {
   name: "decrby",
   summary: "Subtracts an integer from a counter; a missing key counts as 0.",
   since: "1.0.0",
-  group: "string",
-  complexity: "O(1)",
+  ...INCREMENT,
   arity: 3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("decrement")],
   handler: decrbyHandler,
 };
@@ -88,12 +80,8 @@ export const incrbyfloat: CommandSpec = {
   summary:
     "Adds a floating-point number to a counter; a missing key counts as 0.",
   since: "2.6.0",
-  group: "string",
-  complexity: "O(1)",
+  ...INCREMENT,
   arity: 3,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), double("increment")],
   handler: incrbyfloatHandler,
 };

@@ -142,19 +142,11 @@ export const zintercard: CommandSpec = {
     combine(call, { operation: COMBINE_INTER, countIndex: 1, isCard: true }),
 };
 
-/** `ZINTERSTORE` */
-export const zinterstore: CommandSpec = {
-  name: "zinterstore",
-  summary:
-    "Stores the members that all the sorted sets share, with combined scores.",
-  since: "2.0.0",
+const WEIGHTED_STORE = {
   group: "sorted-set",
-  complexity:
-    "O(K*N + M log M) for K inputs, N members in the smallest and M results",
   arity: -4,
   flags: ["write", "denyoom"],
   acl: ["sortedset"],
-  history: COUNT_HISTORY,
   keys: [keyAt(1, "OW", "update"), countedKeys(2, "RO", "access")],
   arguments: [
     key("destination"),
@@ -163,6 +155,18 @@ export const zinterstore: CommandSpec = {
     integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
     AGGREGATE,
   ],
+} as const;
+
+/** `ZINTERSTORE` */
+export const zinterstore: CommandSpec = {
+  name: "zinterstore",
+  summary:
+    "Stores the members that all the sorted sets share, with combined scores.",
+  since: "2.0.0",
+  ...WEIGHTED_STORE,
+  complexity:
+    "O(K*N + M log M) for K inputs, N members in the smallest and M results",
+  history: COUNT_HISTORY,
   handler: (call) =>
     combine(call, { operation: COMBINE_INTER, countIndex: 2, isStore: true }),
 };
@@ -196,20 +200,9 @@ export const zunionstore: CommandSpec = {
   summary:
     "Stores the members that are in any of the sorted sets, with combined scores.",
   since: "2.0.0",
-  group: "sorted-set",
+  ...WEIGHTED_STORE,
   complexity: "O(N log M) for N input members and M results",
-  arity: -4,
-  flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   history: COUNT_HISTORY,
-  keys: [keyAt(1, "OW", "update"), countedKeys(2, "RO", "access")],
-  arguments: [
-    key("destination"),
-    integer("numkeys"),
-    key("key", { keySpecIndex: 1, multiple: true }),
-    integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
-    AGGREGATE,
-  ],
   handler: (call) =>
     combine(call, { operation: COMBINE_UNION, countIndex: 2, isStore: true }),
 };

@@ -30,17 +30,21 @@ export const zrem: CommandSpec = {
   handler: zremHandler,
 };
 
-/** `ZREMRANGEBYLEX` */
-export const zremrangebylex: CommandSpec = {
-  name: "zremrangebylex",
-  summary: "Deletes the members between two names.",
-  since: "2.8.9",
+const REMOVE_RANGE = {
   group: "sorted-set",
   complexity: "At most O(M log N) for M of N members",
   arity: 4,
   flags: ["write"],
   acl: ["sortedset"],
   keys: [keyAt(1, "RW", "delete")],
+} as const;
+
+/** `ZREMRANGEBYLEX` */
+export const zremrangebylex: CommandSpec = {
+  name: "zremrangebylex",
+  summary: "Deletes the members between two names.",
+  since: "2.8.9",
+  ...REMOVE_RANGE,
   arguments: [key("key"), string("min"), string("max")],
   handler: (call) => removeRange(call, "lex"),
 };
@@ -50,12 +54,7 @@ export const zremrangebyrank: CommandSpec = {
   name: "zremrangebyrank",
   summary: "Deletes the members between two ranks.",
   since: "2.0.0",
-  group: "sorted-set",
-  complexity: "At most O(M log N) for M of N members",
-  arity: 4,
-  flags: ["write"],
-  acl: ["sortedset"],
-  keys: [keyAt(1, "RW", "delete")],
+  ...REMOVE_RANGE,
   arguments: [key("key"), integer("start"), integer("stop")],
   handler: (call) => removeRange(call, "rank"),
 };
@@ -65,12 +64,7 @@ export const zremrangebyscore: CommandSpec = {
   name: "zremrangebyscore",
   summary: "Deletes the members between two scores.",
   since: "1.2.0",
-  group: "sorted-set",
-  complexity: "At most O(M log N) for M of N members",
-  arity: 4,
-  flags: ["write"],
-  acl: ["sortedset"],
-  keys: [keyAt(1, "RW", "delete")],
+  ...REMOVE_RANGE,
   arguments: [key("key"), double("min"), double("max")],
   handler: (call) => removeRange(call, "score"),
 };

@@ -196,9 +196,15 @@ Deno.test("integers of all widths are read and written at all positions", () => 
       isSigned,
       overflow,
     );
-    const change = isAdding ? call.bitfieldAdd : call.bitfieldSet;
     const place = [at >> 3, at & 7, bits, isSigned];
-    const result = change(0, entry, ...place, overflow, operand);
+    const result = call.bitfieldChange(
+      0,
+      entry,
+      ...place,
+      overflow,
+      operand,
+      isAdding,
+    );
     const label = `${isAdding ? "INCRBY" : "SET"} ${isSigned ? "i" : "u"}` +
       `${bits} ${at} ${operand} overflow ${overflow} of ${old}`;
     if (expected === undefined) {
