@@ -22,6 +22,7 @@
  * out, so 0 is "absent" and `ptr + bytes` never wraps. No two free runs touch.
  * `_memory_check.ts` verifies them.
  */
+import { ceilingAdmits } from "./ceiling";
 import { dirtyClear, dirtyMark } from "./dirty_pages";
 import { injectsFailure } from "./memory_faults";
 import { classHeads, info, isDraining, pageTableInit, slabListPush, slabListRemove, slabListReturn } from "./page_table";
@@ -105,11 +106,6 @@ let tiered: u64 = 0;
 let usedPeak: u64 = 0;
 /** Bytes of the runs that are RUN_TEMPORARY. */
 export let temporaryBytes: u64 = 0;
-
-/** The used memory, without temporary buffers, at which a command's work fails (temporary.ts). */
-let workCeiling: u64 = u64.MAX_VALUE;
-/** Whether an allocation has failed for that. */
-let hasHitCeiling: bool = false;
 
 /** Must be called once before anything else. Calling it again is an error. */
 export function memoryInit(): void {
@@ -196,24 +192,8 @@ export function memoryRecap(pages: u32): void {
   cappedPages = pages;
 }
 
-/** Sets the ceiling of a command's work, and returns the previous one. */
-export function memorySwapCeiling(bytes: u64): u64 {
-  const previous = workCeiling;
-  workCeiling = bytes;
-  return previous;
-}
-
-/** Whether the ceiling has made an allocation fail since this was last called. */
-export function memoryTakeCeilingHit(): bool {
-  const hasHit = hasHitCeiling;
-  hasHitCeiling = false;
-  return hasHit;
-}
-
 function isBelowCeiling(pages: u32): bool {
-  if (reserveOpen || used - temporaryBytes + (<u64>pages << PAGE_SHIFT) <= workCeiling) return true;
-  hasHitCeiling = true;
-  return false;
+  return reserveOpen || ceilingAdmits(used - temporaryBytes + (<u64>pages << PAGE_SHIFT));
 }
 
 /** Bytes of the heap that data may take. */

@@ -6,7 +6,8 @@
  * A temporary block of more than a page is always a run, whose entry in the page table has
  * the mark. Smaller buffers are part of the cost of a connection, and count as usual.
  */
-import { memoryMarkTemporary, memorySwapCeiling, memoryTakeCeilingHit, resizeBuffer, temporaryBytes, usedBytes } from "./memory";
+import { ceilingSwap, ceilingTakeRefusal } from "./ceiling";
+import { memoryMarkTemporary, resizeBuffer, temporaryBytes, usedBytes } from "./memory";
 import { PAGE_BYTES } from "./size_classes";
 
 /** A query or reply of this length may have to wait for room, and such a reply may be shared. */
@@ -27,9 +28,9 @@ let dataBytesMax: f64 = Infinity;
 export function resizeTemporary(ptr: u32, bytes: u32): u32 {
   const isRounded = bytes > PAGE_BYTES && bytes < 4 * PAGE_BYTES;
   memoryMarkTemporary(ptr, false);
-  const ceiling = memorySwapCeiling(u64.MAX_VALUE);
+  const ceiling = ceilingSwap(u64.MAX_VALUE);
   const block = resizeBuffer(ptr, isRounded ? bytes + PAGE_BYTES - 1 & ~(PAGE_BYTES - 1) : bytes);
-  memorySwapCeiling(ceiling);
+  ceilingSwap(ceiling);
   memoryMarkTemporary(block != 0 ? block : ptr, true);
   return block;
 }
@@ -55,13 +56,13 @@ export function replyRoomBytes(): f64 {
  */
 export function workBegin(): void {
   const unused = max<f64>(dataBytesMax - memoryCounted(), 0);
-  memorySwapCeiling(<u64>(<f64>(usedBytes() - temporaryBytes) + unused + REPLY_ROOM_BYTES_MIN));
+  ceilingSwap(<u64>(<f64>(usedBytes() - temporaryBytes) + unused + REPLY_ROOM_BYTES_MIN));
 }
 
 /** Returns whether the work has been refused memory. */
 export function workEnd(): bool {
-  memorySwapCeiling(u64.MAX_VALUE);
-  return memoryTakeCeilingHit();
+  ceilingSwap(u64.MAX_VALUE);
+  return ceilingTakeRefusal();
 }
 
 // @ts-ignore: decorator
