@@ -50,6 +50,7 @@ const BUNDLED = [
   ...["@aws-sdk/client-s3", "@orama/stemmers/german", "porter2"],
   ...["double-metaphone", "@msgpack/msgpack", jstsQueue()],
   ...["@noble/hashes/hmac.js", "events", "ioredis"],
+  ...["@peculiar/asn1-schema", "@peculiar/asn1-x509"],
 ];
 /** JSTS has no file with its licence. Its own bundle begins with a notice instead. */
 const JSTS_BUNDLE = "jsts/dist/jsts.min.js";
@@ -98,12 +99,17 @@ function noticeOf(specifier: string): string {
 }
 
 /** One file of a module and all that it imports. */
-async function bundle(entry: string, keepsNames = true): Promise<string> {
+async function bundle(
+  entry: string,
+  keepsNames = true,
+  external: string[] = [],
+): Promise<string> {
   const { success, errors, outputFiles } = await Deno.bundle({
     entrypoints: [entry],
     outputDir: OUT,
     platform: "deno",
     format: "cjs",
+    external,
     write: false,
   });
   for (const { text, location } of errors) {
@@ -142,7 +148,9 @@ async function bundleServer(): Promise<string> {
 export * from "../../npm/server.ts";
 `,
   );
-  const source = await bundle(SERVER);
+  // Only `aikv-cluster serve` issues certificates, so their encoder is in a file of its own.
+  const source = (await bundle(SERVER, true, ["@peculiar/*"]))
+    .replaceAll(/require\("@peculiar\/[\w-]+"\)/g, 'require("./asn1.cjs")');
   Deno.removeSync(MODULES);
   Deno.removeSync(SERVER);
   return REAL_TIMERS + source;
@@ -237,6 +245,7 @@ Deno.writeTextFileSync(
   `${OUT}/s3.cjs`,
   await bundle("src/tools/backup/storage/s3.ts", false),
 );
+Deno.writeTextFileSync(`${OUT}/asn1.cjs`, await bundle("npm/asn1.ts", false));
 await esbuild.stop();
 for (const [from, to] of COPIED) {
   const mode = to === "cli.cjs" ? 0o755 : 0o644;

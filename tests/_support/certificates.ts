@@ -1,6 +1,11 @@
 /** Certificates made on the spot, for tests of TLS. They are valid for a day and trusted by nobody else. */
 
-import { type Certificate, issue, newKeys, sign } from "../../src/base/x509.ts";
+import {
+  type Certificate,
+  issue,
+  newParty,
+  type Party,
+} from "../../src/tools/machine/x509.ts";
 
 export type { Certificate };
 
@@ -9,7 +14,10 @@ const THIS_MACHINE = ["localhost", "127.0.0.1", "::1"];
 
 function validity() {
   const now = Date.now();
-  return { validFromMs: now - DAY_MS, validUntilMs: now + DAY_MS };
+  return {
+    notBefore: new Date(now - DAY_MS),
+    notAfter: new Date(now + DAY_MS),
+  };
 }
 
 /** Departures from a usual certificate. */
@@ -22,34 +30,24 @@ interface Form {
 
 /** Signs certificates. */
 export class CertificateAuthority {
-  readonly #name: string;
-  readonly #keys: CryptoKeyPair;
+  readonly #party: Party;
   /** PEM text of its own certificate. */
   readonly certificate: string;
   #serial = 1;
 
-  private constructor(name: string, keys: CryptoKeyPair, certificate: string) {
-    this.#name = name;
-    this.#keys = keys;
-    this.certificate = certificate;
+  private constructor(name: string, parent?: CertificateAuthority) {
+    const party = this.#party = newParty(name);
+    const statement = { serial: 1, hosts: [], ...validity() };
+    this.certificate =
+      issue(party, parent ? parent.#party : party, statement).certificate;
   }
 
   /** With a parent it is an intermediate authority. */
-  static async create(
+  static create(
     name: string,
     parent?: CertificateAuthority,
   ): Promise<CertificateAuthority> {
-    const keys = await newKeys();
-    const own = await sign({
-      serial: 1,
-      issuer: parent ? parent.#name : name,
-      subject: name,
-      publicKey: keys.publicKey,
-      signingKey: (parent ? parent.#keys : keys).privateKey,
-      names: [],
-      ...validity(),
-    });
-    return new CertificateAuthority(name, keys, own);
+    return Promise.resolve(new CertificateAuthority(name, parent));
   }
 
   /** A certificate for a server or client on this machine. */
@@ -58,16 +56,13 @@ export class CertificateAuthority {
     uris: readonly string[] = [],
     { host, isVersion1 }: Form = {},
   ): Promise<Certificate> {
-    return issue({
+    return Promise.resolve(issue(newParty(name), this.#party, {
       serial: ++this.#serial,
-      issuer: this.#name,
-      subject: name,
-      signingKey: this.#keys.privateKey,
-      names: host === undefined ? THIS_MACHINE : [host],
+      hosts: host === undefined ? THIS_MACHINE : [host],
       uris,
       isVersion1,
       ...validity(),
-    });
+    }));
   }
 }
 

@@ -82,7 +82,7 @@ Deno.test("every source file is reachable from the program, the build or a test"
   );
   const roots = [...sources.keys()].filter((path) =>
     ["src/main.ts", "asm/index.ts", "console/main.tsx"].includes(path) ||
-    ["npm/server.ts", "npm/mod.ts"].includes(path) ||
+    ["npm/server.ts", "npm/mod.ts", "npm/asn1.ts"].includes(path) ||
     /^npm\/browser\/(mod|own|worker)\.ts$/.test(path) ||
     path === "src/bin/executable_tools.ts" ||
     path === "bundle/runtime/main.ts" ||

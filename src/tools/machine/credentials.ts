@@ -4,17 +4,17 @@
  */
 
 import { Buffer } from "node:buffer";
-import { createECDH } from "node:crypto";
+import { createECDH, createPrivateKey } from "node:crypto";
 import { hmacSha256Hex, sha256Hex } from "../../base/sha256.ts";
-import { type Certificate, CURVE, issue, sign } from "../../base/x509.ts";
+import { type Certificate, issue, newParty, type Party } from "./x509.ts";
 
 /** Anybody can fetch a certificate and test guesses against it, so a password would not do. */
 export const SECRET_LENGTH_MIN = 32;
 
 /** No clock matters: the end is RFC 5280's value for "does not expire". */
 const VALIDITY = {
-  validFromMs: Date.UTC(2000, 0),
-  validUntilMs: Date.UTC(9999, 11, 31, 23, 59, 59),
+  notBefore: new Date("2000-01-01T00:00:00Z"),
+  notAfter: new Date("9999-12-31T23:59:59Z"),
 } as const;
 const COORDINATE_BYTES = 32;
 
@@ -22,12 +22,6 @@ const COORDINATE_BYTES = 32;
 export interface Credentials {
   readonly authorities: readonly string[];
   readonly own: Certificate;
-}
-
-interface Authority {
-  readonly name: string;
-  readonly signingKey: CryptoKey;
-  readonly certificate: string;
 }
 
 function derive(secret: string, purpose: string): string {
@@ -39,54 +33,40 @@ export function clientPassword(secret: string): string {
   return derive(secret, "aikv client password").slice(0, 32);
 }
 
-async function authorityOf(secret: string): Promise<Authority> {
+function authorityOf(secret: string): Party {
   const scalar = Buffer.from(derive(secret, "aikv etcd authority"), "hex");
   // This keeps it below the order of the curve.
   scalar[0] &= 0x7f;
   const curve = createECDH("prime256v1");
   curve.setPrivateKey(scalar);
   const point = curve.getPublicKey().subarray(1);
-  const publicPart = {
+  const key = {
     kty: "EC",
-    crv: CURVE.namedCurve,
+    crv: "P-256",
     x: point.subarray(0, COORDINATE_BYTES).toString("base64url"),
     y: point.subarray(COORDINATE_BYTES).toString("base64url"),
+    d: scalar.toString("base64url"),
   };
-  const importKey = (key: JsonWebKey, usage: KeyUsage): Promise<CryptoKey> =>
-    crypto.subtle.importKey("jwk", key, CURVE, true, [usage]);
-  const signingKey = await importKey(
-    { ...publicPart, d: scalar.toString("base64url") },
-    "sign",
-  );
-  // During a rotation, two authorities are trusted and must have different names.
-  const name = `AiKv ${sha256Hex(point).slice(0, 16)}`;
-  const certificate = await sign({
-    serial: 1,
-    issuer: name,
-    subject: name,
-    publicKey: await importKey(publicPart, "verify"),
-    signingKey,
-    names: [],
-    ...VALIDITY,
-  });
-  return { name, signingKey, certificate };
+  return {
+    // During a rotation, two authorities are trusted and must have different names.
+    name: `AiKv ${sha256Hex(point).slice(0, 16)}`,
+    privateKey: createPrivateKey({ key, format: "jwk" }),
+  };
 }
 
 /** A certificate for `host` from the first secret, and the authorities of all. */
-export async function credentialsOf(
+export function credentialsOf(
   secrets: readonly string[],
   host: string,
-): Promise<Credentials> {
-  const authorities = await Promise.all(secrets.map(authorityOf));
-  const [{ name, signingKey }] = authorities;
+): Credentials {
+  const authorities = secrets.map(authorityOf);
   return {
-    authorities: authorities.map(({ certificate }) => certificate),
-    own: await issue({
+    authorities: authorities.map((one) =>
+      issue(one, one, { serial: 1, hosts: [], ...VALIDITY }).certificate
+    ),
+    own: issue(newParty("AiKv machine"), authorities[0], {
       serial: 2,
-      issuer: name,
-      subject: "AiKv machine",
-      signingKey,
-      names: [host],
+      hosts: [host],
       ...VALIDITY,
     }),
   };

@@ -47,7 +47,7 @@ export async function serve(
   cluster.noteJoined(1);
   const log = logOf(parts, cluster);
   const credentials = facts.hasEtcd
-    ? await credentialsOf(secrets, facts.own.host)
+    ? credentialsOf(secrets, facts.own.host)
     : undefined;
   if (credentials !== undefined) folder.writeCredentials(credentials);
   const machine = new Machine({

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import { signedParts } from "../../../../src/base/certificate_names.ts";
 import { ListenError } from "../../../../src/base/listen_error.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { readSecrets } from "../../../../src/tools/common/secret_file.ts";
@@ -151,15 +152,56 @@ Deno.test("a secret is the same however an editor has saved it", () => {
   }
 });
 
-Deno.test("machines trust each other's certificates only if they share a secret", async () => {
-  const { own } = await credentialsOf([SECRET], "fd77::1");
+Deno.test("machines trust each other's certificates only if they share a secret", () => {
+  const { own } = credentialsOf([SECRET], "fd77::1");
   const certificate = new X509Certificate(own.certificate);
-  const trusts = async (...secrets) =>
-    (await credentialsOf(secrets, "other")).authorities.some((text) =>
+  const trusts = (...secrets) =>
+    credentialsOf(secrets, "other").authorities.some((text) =>
       certificate.verify(new X509Certificate(text).publicKey)
     );
-  assert.equal(await trusts(SECRET), true);
-  assert.equal(await trusts("t".repeat(32)), false);
-  assert.equal(await trusts("t".repeat(32), SECRET), true);
+  assert.equal(trusts(SECRET), true);
+  assert.equal(trusts("t".repeat(32)), false);
+  assert.equal(trusts("t".repeat(32), SECRET), true);
   assert.match(certificate.subjectAltName, /fd77:(0:){6}1$|fd77::1$/i);
+});
+
+/** What release 0.6.0 issued from `SECRET` for the host `fd77::1`. */
+const RELEASED = {
+  authority: `-----BEGIN CERTIFICATE-----
+MIIBQzCB6qADAgECAgEBMAoGCCqGSM49BAMCMCAxHjAcBgNVBAMMFUFpS3YgNzg1
+ZTk5YmI4MGI0MjY5NTAgFw0wMDAxMDEwMDAwMDBaGA85OTk5MTIzMTIzNTk1OVow
+IDEeMBwGA1UEAwwVQWlLdiA3ODVlOTliYjgwYjQyNjk1MFkwEwYHKoZIzj0CAQYI
+KoZIzj0DAQcDQgAEDaUBMVKQCbGw5qmW023HhFP6jGV9t+4EhN7ZUwSH9ol7J3A7
+PM715S4Gwm+FSA02e/lTQue+kI6ro5QgwUaUOqMTMBEwDwYDVR0TAQH/BAUwAwEB
+/zAKBggqhkjOPQQDAgNIADBFAiEAjIrL6z9xASZBy7PC8nKlpSMmO7Xwld9LVkON
+KjRxMfcCIEgoiybCvAQUcH5aJRGjuf7BxIsS06qj2957KmMXGrQe
+-----END CERTIFICATE-----`,
+  own: `-----BEGIN CERTIFICATE-----
+MIIBVDCB+6ADAgECAgECMAoGCCqGSM49BAMCMCAxHjAcBgNVBAMMFUFpS3YgNzg1
+ZTk5YmI4MGI0MjY5NTAgFw0wMDAxMDEwMDAwMDBaGA85OTk5MTIzMTIzNTk1OVow
+FzEVMBMGA1UEAwwMQWlLdiBtYWNoaW5lMFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcD
+QgAEL4AIia6ZDWjCOz/geM7ak5ORT8xMxL2SJn1e23EaKNhkjat8WfVFXkvezlqM
+wWgrGWHkCyMJNND8PGLmGYFHg6MtMCswDAYDVR0TAQH/BAIwADAbBgNVHREEFDAS
+hxD9dwAAAAAAAAAAAAAAAAABMAoGCCqGSM49BAMCA0gAMEUCIQDe1+K74lhB/4Zz
+zH4I8ODPzNHooPhRKofxfRa6xHFKGwIgNiS6BI6ds6k2wW9I0J+IVNr6l3iMe59Q
+dULcWIrNQvA=
+-----END CERTIFICATE-----`,
+};
+
+Deno.test("certificates are those of release 0.6.0, but for their signatures and the machine's key", () => {
+  const statementOf = (pem: string) => {
+    const { raw, publicKey } = new X509Certificate(pem);
+    const key = publicKey.export({ type: "spki", format: "der" }).toHex();
+    return { key, rest: signedParts(raw)!.statement.toHex().replace(key, "") };
+  };
+  const { authorities: [authority], own } = credentialsOf([SECRET], "fd77::1");
+  assert.deepEqual(statementOf(authority), statementOf(RELEASED.authority));
+  assert.equal(
+    statementOf(own.certificate).rest,
+    statementOf(RELEASED.own).rest,
+  );
+  const verifies = (pem: string, issuer: string) =>
+    new X509Certificate(pem).verify(new X509Certificate(issuer).publicKey);
+  assert(verifies(own.certificate, RELEASED.authority));
+  assert(verifies(RELEASED.own, authority));
 });
