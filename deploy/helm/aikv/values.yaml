@@ -158,8 +158,8 @@ replica:
   minReplicasToWrite: 0
   minReplicasMaxLag: 10
   # The volume of each pod, the master's too. What is empty is taken from dataStorage,
-  # and a size turns volumes on even if dataStorage.enabled is off. An installed release
-  # keeps its volumes.
+  # and a size turns volumes on even if dataStorage.enabled is off. Kubernetes cannot change
+  # the volumes of an installed release.
   persistence:
     size: ""
     storageClass: ""

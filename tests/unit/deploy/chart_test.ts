@@ -3,15 +3,7 @@ import assert from "node:assert/strict";
 import { AIKV_VERSION } from "../../../src/base/version.ts";
 import { startServer } from "../../_support/mod.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
-import {
-  CHART,
-  command,
-  find,
-  render,
-  type Resource,
-  ROOT,
-  warnings,
-} from "./_chart.ts";
+import { CHART, command, find, render, type Resource, ROOT } from "./_chart.ts";
 import { programTest } from "./_programs.ts";
 
 /** The modules of kubernetes-types that declare the kinds. */
@@ -226,39 +218,25 @@ programTest(
     await assert.rejects(render({}, upgradeAt(server)), refusal);
     const installed = await render({});
     await using single = serve(...installed);
-    assert.deepEqual(await render(cluster, upgradeAt(single)), installed);
-    assert.match(
-      await warnings(cluster, upgradeAt(single)),
-      /^cluster\.enabled is ignored/,
-    );
+    await assert.rejects(render(cluster, upgradeAt(single)), refusal);
   },
 );
 
 programTest(
   ["helm"],
-  "an upgrade keeps the volumes, whether or not the installed chart followed replica.persistence",
+  "an upgrade that would change the size in replica.persistence is refused",
   async () => {
-    const persistence = {
-      size: "100Gi",
-      storageClass: "fast",
-      accessModes: ["ReadWriteOncePod"],
-    };
-    for (const enabled of [true, false]) {
-      const without = { dataStorage: { enabled }, replica: { enabled: true } };
-      const values = { ...without, replica: { enabled: true, persistence } };
-      // acacf855 ignored the value, and dc183fd2 followed it.
-      for (
-        const [applied, warning] of [[
-          without,
-          /^replica\.persistence is ignored/,
-        ], [values, /^$/]]
-      ) {
-        const installed = await render(applied);
-        await using server = serve(...installed);
-        assert.deepEqual(await render(values, upgradeAt(server)), installed);
-        assert.match(await warnings(values, upgradeAt(server)), warning);
-      }
-    }
+    const sized = (size: string) => ({
+      replica: { enabled: true, persistence: { size } },
+    });
+    const installed = await render(sized("100Gi"));
+    await using server = serve(...installed);
+    const options = upgradeAt(server);
+    assert.deepEqual(await render(sized("100Gi"), options), installed);
+    await assert.rejects(
+      render(sized("200Gi"), options),
+      /from 100Gi to 200Gi/,
+    );
   },
 );
 

@@ -1,11 +1,6 @@
-{{/* Not empty if the values ask for a cluster. With --reuse-values, an older release has no `cluster`. */}}
-{{- define "aikv.wantsCluster" -}}
-{{- if kindIs "map" .Values.cluster }}{{ if eq (toJson .Values.cluster.enabled) "true" }}true{{ end }}{{ end }}
-{{- end }}
-
-{{/* Not empty in a cluster. A release that is installed without one would lose its data to it. */}}
+{{/* Not empty in a cluster. */}}
 {{- define "aikv.isCluster" -}}
-{{- if include "aikv.wantsCluster" . }}{{ if not (include "aikv.installed" .) }}true{{ end }}{{ end }}
+{{- if kindIs "map" .Values.cluster }}{{ if eq (toJson .Values.cluster.enabled) "true" }}true{{ end }}{{ end }}
 {{- end }}
 
 {{/* Number of StatefulSets of servers. */}}

@@ -44,18 +44,6 @@
 {{- if include "aikv.isCluster" . }}{{ $name | trunc 46 | trimSuffix "-" }}{{ else }}{{ $name }}{{ end }}
 {{- end }}
 
-{{/*
-The specification of the installed StatefulSet, as JSON. It is empty at the first
-installation, in a cluster and in `helm template`. Kubernetes is asked once.
-*/}}
-{{- define "aikv.installed" -}}
-{{- if not (hasKey . "installed") }}
-{{- $spec := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "aikv.standaloneName" .)).spec }}
-{{- $_ := set . "installed" (ternary "" (toJson $spec) (empty $spec)) }}
-{{- end }}
-{{- .installed }}
-{{- end }}
-
 {{/* The domain in which each pod has its name. */}}
 {{- define "aikv.domain" -}}
 {{ include "aikv.fullname" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
@@ -114,11 +102,7 @@ tolerations:
 {{- end }}
 {{- end }}
 
-{{/*
-dataStorage, overridden by what replica.persistence says, and its retention policy.
-Kubernetes refuses to change a StatefulSet's volumes, so an installed one overrides
-replica.persistence in turn; `isOverruled` says whether that made a difference.
-*/}}
+{{/* dataStorage, overridden by what replica.persistence says, and its retention policy. */}}
 {{- define "aikv.storage" -}}
 {{- $storage := deepCopy .Values.dataStorage }}
 {{- $retention := dict "whenDeleted" (ternary "Retain" "Delete" (not (empty $storage.keepPvc))) "whenScaled" "Retain" }}
@@ -132,16 +116,6 @@ replica.persistence in turn; `isOverruled` says whether that made a difference.
   "requestedSize" ($own.size | default $storage.requestedSize)
   "className" ($own.storageClass | default $storage.className)
   "accessModes" ($own.accessModes | default $storage.accessModes) }}
-{{- end }}
-{{- with include "aikv.installed" . }}
-{{- $installed := dict "enabled" false }}
-{{- range (fromJson .).volumeClaimTemplates }}
-{{- $installed = dict "enabled" true
-  "requestedSize" .spec.resources.requests.storage
-  "className" (.spec.storageClassName | default "")
-  "accessModes" .spec.accessModes }}
-{{- end }}
-{{- $volume = set $installed "isOverruled" (not (deepEqual $installed $volume)) }}
 {{- end }}
 {{- range $key, $value := $volume }}{{ $_ := set $storage $key $value }}{{ end }}
 {{- end }}

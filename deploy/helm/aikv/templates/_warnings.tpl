@@ -23,10 +23,4 @@ WARNING: {{ $path }} should be a map.
 {{/* All warnings, each after a line break. */}}
 {{- define "aikv.warnings" -}}
 {{- include "aikv.valueWarnings" (list "" .Values (.Files.Get "known-values.yaml" | fromYaml)) }}
-{{- if ne (include "aikv.wantsCluster" .) (include "aikv.isCluster" .) }}
-WARNING: cluster.enabled is ignored, because this release is installed without a cluster. Install a second release and copy the data with aikv-follow.
-{{- end }}
-{{- if (include "aikv.storage" . | fromYaml).isOverruled }}
-WARNING: replica.persistence is ignored, because Kubernetes cannot change the volumes of an installed StatefulSet.
-{{- end }}
 {{- end }}

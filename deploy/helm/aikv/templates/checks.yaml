@@ -29,9 +29,11 @@
 {{- end }}
 {{- end }}
 {{- /* The other kind has other pods and volumes, so it would start empty. */}}
-{{- with (lookup "v1" "ConfigMap" .Release.Namespace (include "aikv.fullname" .)).data }}
+{{- range list (include "aikv.standaloneName" .) (include "aikv.fullname" .) | uniq }}
+{{- with (lookup "v1" "ConfigMap" $.Release.Namespace .).data }}
 {{- if ne (hasKey . "drain.sh") (not (empty $isCluster)) }}
 {{- fail "cluster.enabled cannot change in an installed release: install a second release and copy the data with aikv-follow" }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- /* As comments too, since `helm template` prints no notes. */}}
