@@ -12,7 +12,7 @@ import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
-import { decodeTextFile } from "../base/text_file.ts";
+import { decodeTextFile, readTextFile } from "../base/text_file.ts";
 
 /** The process must end: what to print on standard error, and its exit code. */
 export class StartupError extends Error {
@@ -99,10 +99,9 @@ export class Loader {
     let content = file === null ? "" : this.#readFiles(file);
     if (fromStandardInput) {
       this.#config.environment.log("warning", "Reading config from stdin");
-      content = joinFiles(
-        content,
-        decodeTextFile(this.#hooks.readStandardInput()),
-      );
+      const input = this.#hooks.readStandardInput();
+      const text = this.#read("-", () => decodeTextFile(input, "-"));
+      content = joinFiles(content, text);
     }
     const fileLineCount = content.split("\n").length;
     if (options !== "") content += "\n" + options;
@@ -134,31 +133,29 @@ export class Loader {
       throw fatal(`The path '${path}' is not valid UTF-8`);
     }
     const paths = isGlob(text) ? globFiles(files, text) : [text];
-    return paths.map((one) => {
-      try {
-        return decodeTextFile(files.readFile(one));
-      } catch (error) {
-        this.#config.environment.log(
-          "warning",
-          `Fatal error, can't open config file '${one}': ${
-            fileErrorText(error)
-          }`,
-        );
-        throw new StartupError("");
-      }
-    }).reduce(joinFiles, "");
+    return paths.map((one) => this.#read(one, () => readTextFile(files, one)))
+      .reduce(joinFiles, "");
+  }
+
+  #read(path: string, read: () => string): string {
+    try {
+      return read();
+    } catch (error) {
+      this.#config.environment.log(
+        "warning",
+        `Fatal error, can't open config file '${path}': ${
+          fileErrorText(error)
+        }`,
+      );
+      throw new StartupError("");
+    }
   }
 
   /** Loads one line; returns what is wrong with it. */
   #loadLine(line: string): string | null {
     const words = splitArguments(line);
     if (!words) return "Unbalanced quotes in configuration line";
-    // Words end at a NUL, which would hide the rest of the line.
-    if (words.length === 0) {
-      return /[^\0 \t-\r]/.test(line)
-        ? "The line begins with a NUL byte. Save the file as UTF-8"
-        : null;
-    }
+    if (words.length === 0) return null;
     const [typedName, ...args] = words;
     const option = this.#config.table.find(typedName)?.option;
     if (!option) return this.#loadDirective(lowerCase(typedName), args);

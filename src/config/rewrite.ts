@@ -6,7 +6,7 @@ import { type RawValue, rewriteRawValue } from "./option_value.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
 import { quoteArgument, splitArguments } from "./split_arguments.ts";
 import { replaceFile } from "../base/replace_file.ts";
-import { decodeTextFile } from "../base/text_file.ts";
+import { readTextFile } from "../base/text_file.ts";
 
 /** What `CONFIG REWRITE` does with the line of `requirepass`. */
 export type PasswordLine = "write" | "remove" | "keep";
@@ -162,9 +162,7 @@ export function rewriteFile(
   isComplete = false,
 ): void {
   const { files, log, temporarySuffix } = config.environment;
-  const oldContent = files.stat(path) === null
-    ? ""
-    : decodeTextFile(files.readFile(path));
+  const oldContent = files.stat(path) === null ? "" : readTextFile(files, path);
   const content = toBytes(rewriteContent(oldContent, config, isComplete));
   replaceFile(files, path, content, {
     path: `${path}.${temporarySuffix()}`,

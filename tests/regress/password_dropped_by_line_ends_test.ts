@@ -1,4 +1,4 @@
-/** The files that operators write mean the same, however an editor has saved them. */
+/** The files that operators write mean the same, however an editor has saved them, or are refused. */
 
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
@@ -6,8 +6,9 @@ import { fromText } from "../../src/base/byte_string.ts";
 import { Loader } from "../../src/config/mod.ts";
 import { rewriteFile } from "../../src/config/rewrite.ts";
 import { readPem } from "../../src/server/clients/tls_files.ts";
+import { readSecrets } from "../../src/tools/common/secret_file.ts";
 import { simulate, SimulatedServer } from "../_support/simulation/mod.ts";
-import { get, HOOKS, loadText, newConfig } from "../unit/config/_support.ts";
+import { get, HOOKS, newConfig } from "../unit/config/_support.ts";
 
 const FORMS: Record<string, (text: string) => Uint8Array> = {
   "CR": (text) => Buffer.from(text.replaceAll("\n", "\r")),
@@ -16,6 +17,10 @@ const FORMS: Record<string, (text: string) => Uint8Array> = {
     Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`),
   "a BOM in each joined part": (text) =>
     Buffer.from(text.replace(/^/gm, "\ufeff")),
+};
+
+const UNREADABLE: typeof FORMS = {
+  "a NUL before a line": (text) => Buffer.from(`\0${text}`),
   "UTF-16LE": (text) => Buffer.from(`\ufeff${text}`, "utf16le"),
   "UTF-16BE": (text) => Buffer.from(`\ufeff${text}`, "utf16le").swap16(),
   "UTF-16 without a BOM": (text) => Buffer.from(text, "utf16le"),
@@ -95,9 +100,37 @@ directoryTest(
   },
 );
 
-Deno.test("a line that a NUL would hide is refused with the cause", () => {
-  assert.throws(
-    () => loadText(newConfig().config, "\0requirepass secret"),
-    /NUL byte/,
+for (const [form, save] of Object.entries(UNREADABLE)) {
+  Deno.test(`files with ${form} are refused with the cause`, () =>
+    simulate(async (world) => {
+      const cause = /NUL bytes, as UTF-16 does\. Save it as UTF-8/;
+      const server = new SimulatedServer(world, "server", "aclfile users.acl");
+      world.servers.push(server);
+      const { files } = server;
+      files.put("users.acl", new Uint8Array());
+      await server.start();
+      files.put("users.acl", save("user default on >secret +@all\n"));
+      assert.match(
+        String(await server.call("ACL", "LOAD").catch(String)),
+        cause,
+      );
+      assert.throws(() => readPem(files, "users.acl"), cause);
+      assert.throws(() => readSecrets(files, "users.acl", 1, 1), cause);
+
+      const { config } = newConfig();
+      const log: string[] = [];
+      config.environment.log = (_level, text) => void log.push(text);
+      const readStandardInput = () => save("requirepass secret\n");
+      const loader = new Loader(config, { ...HOOKS, readStandardInput });
+      assert.throws(() => loader.load(null, true, ""));
+      assert.match(log.join(), cause);
+    }));
+}
+
+Deno.test("bytes that are not UTF-8 stay, and NULs that hide nothing are skipped", () => {
+  const config = load(
+    null,
+    Buffer.from("requirepass \xa3\xa0\n\0\0", "latin1"),
   );
+  assert.equal(get(config, "requirepass"), "\xa3\xa0");
 });

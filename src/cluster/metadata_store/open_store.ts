@@ -14,7 +14,7 @@ import { FileStore } from "./files/file_store.ts";
 import { makeFolder, passOver } from "./files/log_folder.ts";
 import { type Store, StoreError } from "./store.ts";
 import type { SetTimer } from "../../base/platform.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 
 /** Parts of the world that stores need. */
 export interface StoreWorld {
@@ -114,7 +114,7 @@ function openEtcd(
 function readPem(files: Files, path: string): string {
   let text: string;
   try {
-    text = decodeTextFile(files.readFile(path));
+    text = readTextFile(files, path);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new StoreError(`cannot read ${path}: ${error.message}`);

@@ -3,7 +3,7 @@
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files } from "../../base/interfaces.ts";
 import type { Config } from "../../config/mod.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 
 /**
  * Setting any of these, even to the same value, renews the certificates. Whatever keeps
@@ -30,7 +30,7 @@ export class TlsFileError extends Error {
 
 /** The text of a PEM file. Throws `TlsFileError`. */
 export function readPem(files: Files, path: string): string {
-  return orFail(path, () => decodeTextFile(files.readFile(path)));
+  return orFail(path, () => readTextFile(files, path));
 }
 
 /** The authorities in `tls-ca-cert-file` and `tls-ca-cert-dir`, as PEM texts. Throws `TlsFileError`. */

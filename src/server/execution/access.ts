@@ -49,7 +49,7 @@ import type { Core } from "../../core/mod.ts";
 import type { Connection } from "../clients/connection.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 import { CoreRights, permissionsFor } from "./core_rights.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 
 /** A user remembers so many passwords that other nodes have removed. */
 const RETIRED_MAX = 16;
@@ -540,7 +540,7 @@ export class Access implements AccessControl {
   #load(path: string): string | undefined {
     let text: string;
     try {
-      text = decodeTextFile(this.#services.files.readFile(path));
+      text = readTextFile(this.#services.files, path);
     } catch (error) {
       return fromText(
         `Error loading ACLs, opening file '${path}': ${fileErrorText(error)}`,

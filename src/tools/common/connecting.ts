@@ -9,7 +9,7 @@ import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
 import type { Endpoint, TlsPaths } from "./address.ts";
 import { type Connect, retryDropped } from "./server.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 
 const CONNECT_MS_MAX = 5000;
 
@@ -17,7 +17,7 @@ const CONNECT_MS_MAX = 5000;
 function readPem(files: Files, path: string | undefined): string {
   if (path === undefined) return "";
   try {
-    return decodeTextFile(files.readFile(path));
+    return readTextFile(files, path);
   } catch (error) {
     const mistake = pathMistake(path);
     const hint = mistake ? `. The path ${mistake.reason}.` : "";

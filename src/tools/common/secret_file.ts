@@ -3,7 +3,7 @@
 import { decodeText, type Text } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 import { UsageError } from "../../base/tool_options.ts";
 
 /** The prefix in an etcd whose certificates come from that file. */
@@ -18,14 +18,14 @@ export function readSecrets(
   lengthMin: number,
   linesMax: 1 | 2,
 ): Text[] {
-  let bytes: Uint8Array;
+  let content: string;
   try {
-    bytes = files.readFile(path);
+    content = readTextFile(files, path);
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     throw new UsageError(`${path} cannot be read: ${fileErrorText(error)}`);
   }
-  const text = decodeText(decodeTextFile(bytes));
+  const text = decodeText(content);
   if (text === undefined) throw new UsageError(`${path} must be valid UTF-8`);
   const lines = text.replace(/\n$/, "").split("\n");
   const isValid = (line: string): boolean =>

@@ -35,7 +35,7 @@ import {
 } from "../../base/replace_file.ts";
 import { loginOf } from "./login.ts";
 import { passwordDirectives } from "./overrides.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 
 /** Facts about the whole cluster, in `cluster.json`. */
 interface ClusterFacts {
@@ -82,7 +82,7 @@ cluster-forward yes
 cluster-direct-port-offset ${DIRECT_PORT_OFFSET}
 `;
 
-/** See the top of the file. */
+/** Reads, locks and changes the directory of a local cluster. */
 export class ClusterFolder {
   readonly path: string;
   readonly #files: Files;
@@ -175,7 +175,7 @@ export class ClusterFolder {
   /** A node that is new, or has lost its file, gets the settings of the first that has one. */
   #configurationOf(index: number): string {
     const read = (of: number) =>
-      decodeTextFile(this.#files.readFile(this.#configurationPathOf(of)));
+      readTextFile(this.#files, this.#configurationPathOf(of));
     if (this.#hasConfiguration(index)) return read(index);
     const model = (this.isUsed ? indexesOf(this.facts) : [0])
       .find((other) => this.#hasConfiguration(other));

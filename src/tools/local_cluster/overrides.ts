@@ -6,7 +6,7 @@
 import { DEFAULT_USER, hashPassword } from "../../acl/mod.ts";
 import { toText, trimAscii } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
-import { decodeTextFile } from "../../base/text_file.ts";
+import { readTextFile } from "../../base/text_file.ts";
 import {
   catalogPathOf,
   vouchForEdits,
@@ -91,7 +91,7 @@ function checkAclFile(
 ): void {
   // The node reports a file that is missing.
   if (files.stat(path) === null) return;
-  const lines = decodeTextFile(files.readFile(path)).split("\n");
+  const lines = readTextFile(files, path).split("\n");
   const rules = lines.map((line) => trimAscii(line).split(" ") as [string])
     .find(
       isDefaultUser,
