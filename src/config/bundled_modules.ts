@@ -99,8 +99,8 @@ export interface ModuleSetting {
   readonly option: string;
   readonly value: string;
   /**
-   * It is skipped with a warning if it is invalid or the option is already set, so that
-   * a configuration of a release that ignores the argument keeps working.
+   * It is skipped with a warning if it is invalid or the option is already set, since
+   * the module accepts other values than the option does.
    */
   readonly isLenient: boolean;
 }

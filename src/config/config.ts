@@ -307,10 +307,7 @@ export class Config<Own extends Option = never> {
       if (!this.#isDefault(option)) changed.push(noEffect([name], noop));
       else if (this.configured.has(option)) others.set(name, AT_DEFAULT);
     }
-    const byReason = new Map<string, string[]>();
-    for (const [name, reason] of others) {
-      byReason.set(reason, [...byReason.get(reason) ?? [], name]);
-    }
+    const byReason = Map.groupBy(others.keys(), (name) => others.get(name)!);
     return [
       ...changed,
       ...[...byReason].map(([reason, names]) => noEffect(names, reason)),

@@ -49,6 +49,11 @@ export function parseAddress(option: string, text: string): Address {
   throw new UsageError(`${option} expects HOST:PORT, not ${shown}`);
 }
 
+/** Whether a host name or IP address means this machine only. */
+export function isLoopback(host: string): boolean {
+  return /^(?:localhost|127\..*|::1)$/.test(host);
+}
+
 /** The inverse of {@linkcode parseAddress}. */
 export function addressText({ host, port }: Address): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;

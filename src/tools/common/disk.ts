@@ -14,12 +14,12 @@ export function isSaving({ info }: { readonly info: Info }): boolean {
     info.get("rdb_bgsave_in_progress") === "1";
 }
 
-/** Whether a node's files have its data. Releases before 0.5.0 do not say. */
+/** Whether a node's files have its data. Redis does not say. */
 export function isOnDisk({ info }: { readonly info: Info }): boolean {
   return (info.get("aikv_disk_state") || "current") === "current";
 }
 
-/** Whether a node has neither a log nor save points. Releases before 0.5.0 do not say. */
+/** Whether a node has neither a log nor save points. */
 export function isOnlyInMemory({ info }: { readonly info: Info }): boolean {
   return info.get("aikv_persistent") === "0";
 }

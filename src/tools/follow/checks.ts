@@ -1,7 +1,7 @@
 /** Whether one server can take the place of another, from what both tell of themselves. */
 
 import { DATA_TYPES } from "../../types/registry.ts";
-import type { Address } from "../common/address.ts";
+import { type Address, isLoopback } from "../common/address.ts";
 import type { Info } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
@@ -14,7 +14,6 @@ import {
   stop,
 } from "./finding.ts";
 import { checkDocuments } from "./json_format.ts";
-import { isLoopback } from "./link.ts";
 import { checkModules } from "./modules.ts";
 import type { MovingOptions } from "./options.ts";
 import { checkUsers } from "./permissions.ts";

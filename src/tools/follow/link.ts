@@ -2,7 +2,12 @@
 
 import type { ByteString } from "../../base/byte_string.ts";
 import { percentEncoded } from "../../base/percent_encoding.ts";
-import { type Address, addressText, type Endpoint } from "../common/address.ts";
+import {
+  type Address,
+  addressText,
+  type Endpoint,
+  isLoopback,
+} from "../common/address.ts";
 import { type Info, type Server, ServerError } from "../common/server.ts";
 import type { MovingOptions } from "./options.ts";
 
@@ -65,10 +70,6 @@ export function addressOfNew(
     .map(([, host, port]) => ({ host, port: Number(port) }))
     .filter(({ port }) => [to.port, toInfo.number("tcp_port")].includes(port));
   return found.length === 1 ? found[0] : undefined;
-}
-
-export function isLoopback(host: string): boolean {
-  return /^(?:localhost|127\..*|::1)$/.test(host);
 }
 
 /** For a command line; without the password. */

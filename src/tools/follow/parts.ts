@@ -15,7 +15,7 @@ export const EXIT = {
   interrupted: 130,
 } as const;
 
-/** See the top of the file. */
+/** The dependencies of a migration. */
 export interface MovingParts {
   readonly connect: Connect;
   /** Rejects with `ConnectError`. */

@@ -54,7 +54,7 @@ interface Sample {
   readonly doneBytes: number;
 }
 
-/** See the top of the file. */
+/** Derives the phase, the lag and the rate of a replica's sync from samples of INFO. */
 export class Progress {
   #samples: Sample[] = [];
   #samplesInSync = 0;

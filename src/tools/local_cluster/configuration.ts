@@ -29,13 +29,14 @@ export type Directive = readonly [name: string, ...args: string[]];
 
 const PLAIN = /^[\w.:/@%+*-]+$/;
 
+function wordsOf(line: string): string[] {
+  return trimAscii(line).startsWith("#") ? [] : splitArguments(line) ?? [];
+}
+
 /** All directives of a text, in order. */
 export function directivesIn(text: string): readonly Directive[] {
   return text.split("\n").flatMap((line) => {
-    const words = trimAscii(line).startsWith("#")
-      ? []
-      : splitArguments(line) ?? [];
-    const [name, ...args] = words;
+    const [name, ...args] = wordsOf(line);
     return name === undefined ? [] : [[lowerCase(name), ...args]];
   });
 }
@@ -49,12 +50,9 @@ export function withDirectives(
   directives: readonly Directive[],
 ): string {
   const names = new Set(directives.map(([name]) => optionName(name)));
-  const kept = text.split("\n").filter((line) => {
-    const words = trimAscii(line).startsWith("#")
-      ? []
-      : splitArguments(line) ?? [];
-    return line !== "" && !names.has(optionName(words[0] ?? ""));
-  });
+  const kept = text.split("\n").filter((line) =>
+    line !== "" && !names.has(optionName(wordsOf(line)[0] ?? ""))
+  );
   const included = directives.filter(([name]) => name === "include");
   const others = directives.filter(([name]) => name !== "include");
   return [...included.map(lineOf), ...kept, ...others.map(lineOf)]

@@ -1,5 +1,6 @@
 /** Checks that the replicas of the nodes' shards are connected and in sync. */
 
+import { isLoopback } from "../common/address.ts";
 import { Info } from "../common/server.ts";
 import type { NodeSettings } from "./configuration.ts";
 import type { LocalNode } from "./folder.ts";
@@ -17,7 +18,6 @@ export interface ReplicationProblem {
 
 /** Total time for which replication may be down before it is reported as broken. */
 const DOWN_MS_MAX = 30_000;
-const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
 export const PROTECTED_MODE =
   "protected mode refuses connections to the announced address. Stop the cluster, and start it with --requirepass PASSWORD";
@@ -28,7 +28,7 @@ export function refusesAnnouncedAddress(
 ): boolean {
   // Without `masterauth`, this program could not log in if a password were needed.
   return protectedMode && masterauth === null && clusterAnnounceIp !== null &&
-    !LOOPBACK.test(clusterAnnounceIp);
+    !isLoopback(clusterAnnounceIp);
 }
 
 /** The problem that a node's INFO shows; undefined if there is none. */

@@ -34,8 +34,6 @@ import { type Position, SourceNode } from "./source_node.ts";
 const WAIT_MS = 20;
 /** The server sends empty lines while a snapshot waits for another one. */
 const SILENCE_MS_MAX = 60_000;
-/** The time of a server up to 0.4.0 stands still until a clock that was set back has caught up. */
-const STANDSTILL_MS_MAX = 20_000;
 const STORE_ATTEMPTS_MAX = 5;
 const STORE_RETRY_MS = 1000;
 
@@ -111,14 +109,8 @@ export class SnapshotUpload {
   async #awaitLog(position: Position): Promise<void> {
     const chain = this.#chain;
     const { offset, timeMs } = position;
-    const limitMs = this.#parts.programMs() + STANDSTILL_MS_MAX;
     while (chain.stored.offset < offset || chain.stored.timeMs < timeMs) {
       this.#checkChain();
-      if (chain.completeMs > limitMs && chain.position.timeMs < timeMs) {
-        throw new ServerError(
-          "the server's time stands still, as after its clock was set back. Restart or upgrade it",
-        );
-      }
       await sleep(WAIT_MS);
     }
     if (!chain.includes(position)) {

@@ -107,7 +107,7 @@ export class SourceNode {
     } catch (error) {
       if (!/unknown command/.test((error as Error).message)) throw error;
       throw new ServerError(
-        `${this.server.name} does not support aikv-backup. Upgrade it, or use redis-cli --rdb.`,
+        `${this.server.name} is not AiKv, so use redis-cli --rdb.`,
       );
     }
   }
@@ -192,7 +192,7 @@ export class SourceNode {
   async read({ id, offset, timeMs }: Position): Promise<Piece | string> {
     const reply = await this.#call("READ", id, offset, timeMs);
     if (reply instanceof Uint8Array) return byteStringOf(reply);
-    const [end, remainingBytes, stream, marks, slots, definitions = []] =
+    const [end, remainingBytes, stream, marks, slots, definitions] =
       reply as Replies;
     if (stream instanceof RespError || marks instanceof RespError) {
       throw new ServerError(`${this.server.name} is out of memory`);

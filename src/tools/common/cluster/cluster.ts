@@ -45,7 +45,7 @@ async function nodesOf(server: Server): Promise<string> {
   return `${SINGLE} :${port}@0 myself,master - 0 0 0 connected 0-16383`;
 }
 
-/** See the top of the file. All nodes have the same log-in. */
+/** A client of all nodes of a cluster. All nodes have the same log-in. */
 export class Cluster {
   /** The node that was named, and the log-in. */
   readonly endpoint: Endpoint;

@@ -10,7 +10,7 @@ import type { Shards } from "./shards.ts";
 /** A master may be busy for so long before it is said not to answer. */
 const SILENCE_MS_MAX = 5000;
 
-/** See the top of the file. */
+/** Polls the source's masters, and keeps the last answer of one that is silent. */
 export class ClusterFigures {
   readonly #cluster: Cluster;
   readonly #shards: Shards;

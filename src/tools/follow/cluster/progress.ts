@@ -45,7 +45,7 @@ const IN_SYNC_SAMPLES = 3;
 /** More shards are not shown one by one, but for those that are behind. */
 const SHARDS_SHOWN_MAX = 8;
 
-/** See the top of the file. */
+/** Derives the lag and the rates of a cluster's migration from samples. */
 export class ClusterProgress {
   #samples: Sample[] = [];
   #samplesInSync = 0;

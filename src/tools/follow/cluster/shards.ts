@@ -16,7 +16,7 @@ interface Shard {
   masterId: string;
 }
 
-/** See the top of the file. */
+/** Keeps one follower for each master of the source. */
 export class Shards {
   readonly #cluster: Cluster;
   readonly #context: CopyContext;

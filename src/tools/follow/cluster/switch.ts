@@ -42,7 +42,7 @@ interface Participants {
 }
 
 /**
- * See the top of the file. Rejects with `SwitchError`.
+ * Performs the cutover. Rejects with `SwitchError`.
  *
  * @returns for how long writes were held back, in milliseconds
  */

@@ -66,7 +66,7 @@ interface Held {
   readonly db: number;
 }
 
-/** See the top of the file. */
+/** Decides for each command of a master's stream whether the target gets it. */
 export class Dispatcher {
   readonly #parts: DispatcherParts;
   #db = 0;

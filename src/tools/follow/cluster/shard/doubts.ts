@@ -68,7 +68,7 @@ class Slot {
 }
 
 /**
- * See the top of the file. Offsets are those of the source's stream. Keys of slots that
+ * The keys and slots of one shard that must be copied again. Offsets are those of the source's stream. Keys of slots that
  * this stream does not have are somebody else's business.
  */
 export class Doubts {

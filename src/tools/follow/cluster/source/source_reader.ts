@@ -35,7 +35,7 @@ type Taker = (
   problem: string,
 ) => void;
 
-/** See the top of the file. */
+/** A connection that reads keys together with the replication offset at which it read them. */
 export class SourceReader {
   readonly #pipeline: Pipeline;
   #db = 0;
