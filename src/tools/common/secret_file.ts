@@ -11,7 +11,7 @@ export const STORE_PREFIX = "aikv-machines";
 
 const LENGTH_MAX = 1024;
 
-/** Its lines, of which there may be one or two. Throws {@linkcode UsageError}. */
+/** Its lines that are not blank, of which there may be one or two. Throws {@linkcode UsageError}. */
 export function readSecrets(
   files: Files,
   path: string,
@@ -27,11 +27,13 @@ export function readSecrets(
   }
   const text = decodeText(content);
   if (text === undefined) throw new UsageError(`${path} must be valid UTF-8`);
-  const lines = text.replace(/\n$/, "").split("\n");
+  const lines = text.split("\n").filter((line) => !/^[ \t]*$/.test(line));
   const isValid = (line: string): boolean =>
     line.length >= lengthMin && line.length <= LENGTH_MAX &&
     !/\p{Cc}/u.test(line);
-  if (lines.length <= linesMax && lines.every(isValid)) return lines;
+  if (lines.length > 0 && lines.length <= linesMax && lines.every(isValid)) {
+    return lines;
+  }
   const count = linesMax === 1 ? "one line" : "one or two lines";
   throw new UsageError(
     `${path} must hold ${count} of ${lengthMin} to ${LENGTH_MAX} characters`,

@@ -147,6 +147,7 @@ Deno.test("a secret is the same however an editor has saved it", () => {
   for (const text of [SECRET, `${SECRET}\n`, `\ufeff${SECRET}\r\n`]) {
     assert.deepEqual(read(text), [SECRET]);
   }
+  assert.deepEqual(read(`${SECRET}\n \n\n`), [SECRET]);
   for (const text of ["", "short\n", `${SECRET}\n`.repeat(3)]) {
     assert.throws(() => read(text), /one or two lines of 32 to 1024/);
   }
