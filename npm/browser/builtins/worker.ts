@@ -43,6 +43,8 @@ const MODULES: Readonly<Record<string, object>> = {
     createHash: (name: string) => hashOf(name === "sha1" ? sha1 : sha256),
     createHmac: (_name: string, secret: Uint8Array) =>
       hashOf((bytes) => hmac(sha256, secret, bytes)),
+    timingSafeEqual: (one: Uint8Array, other: Uint8Array) =>
+      one.reduce((bits, byte, at) => bits | byte ^ other[at], 0) === 0,
   },
   "node:events": { EventEmitter },
   "node:process": { ...process, getBuiltinModule: builtIn },

@@ -53,10 +53,9 @@ export class Census {
 
   /** The node that is recorded as a shard's preferred master; of several, one that runs. */
   preferredOf({ nodes }: Shard): NodeLine | undefined {
-    const { members } = this.reportsOf(this.lines)
-      .find((report) => report.members !== undefined) ?? {};
+    const [first] = this.reportsOf(this.lines);
     const preferred = nodes.filter((line) =>
-      (this.reportOf(line)?.members ?? members)?.get(line.id)?.isPreferred
+      (this.reportOf(line) ?? first)?.members.get(line.id)?.isPreferred
     );
     return preferred.find((line) => this.reportOf(line)) ?? preferred.at(0);
   }

@@ -1,5 +1,6 @@
 /** Matches the shards that are wanted with the shards that a cluster has. */
 
+import { isLoopback } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
 import { nameOf, type Report, type Shard, shardsOf } from "./survey.ts";
 
@@ -16,7 +17,7 @@ export function anchorOf(reports: readonly Report[]): Report {
   const rank = ({ lines, ip }: Report) =>
     Number(lines.some(({ slots }) => slots.length > 0)) * 1e6 +
     // Other machines cannot meet a node at a loopback address.
-    lines.length * 2 + Number(!/^(?:127\.|::1$)/.test(ip));
+    lines.length * 2 + Number(!isLoopback(ip));
   return reports.reduce((best, one) => rank(one) > rank(best) ? one : best);
 }
 

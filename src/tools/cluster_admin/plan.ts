@@ -102,8 +102,8 @@ function joinCluster(layout: Layout): Step | undefined {
   const [node] = outsiders;
   if (node === undefined) return undefined;
   const { ip, port, busPort } = anchor.self;
-  // Only a node that announces a host name takes one in CLUSTER MEET, and none of
-  // 0.2.0 does. So a name is used only where a certificate may need it.
+  // Only a node that announces a host name takes one in CLUSTER MEET. A name is used
+  // only where a certificate may need it.
   const isByName = ip !== "" && node.self.ip !== "" && !isIP(node.self.ip) &&
     node.isTls;
   const place = [
@@ -273,9 +273,9 @@ function recordPreferences(layout: Layout, goal: Goal): Step | undefined {
     const { first } = goal.shards[index];
     if (first !== "preferred" && first !== "recorded") continue;
     for (const node of reports) {
-      const isPreferred = node.members?.get(node.self.id)?.isPreferred;
+      const isPreferred = node.members.get(node.self.id)?.isPreferred;
       const isFirst = node === reports[0];
-      // A release without the command has no preference.
+      // A node that the store does not list yet has no preference.
       if (isPreferred === undefined || isPreferred === isFirst) continue;
       const text = isFirst
         ? `Recording ${node.name} as a preferred master`

@@ -97,16 +97,11 @@ async function findHolders(parts: AdminParts): Promise<Holder[]> {
     }
     const server = parts.connections.at(report.address);
     const values = recordOf(
-      await server.call("CONFIG", "GET", SECRET, ALTERNATE, STORE),
+      await server.call("CONFIG", "GET", SECRET, STORE),
     );
     if (values[STORE]?.includes(`/${STORE_PREFIX}?`)) {
       throw new AdminError(
         `aikv-cluster serve runs ${name}, and etcd depends on its secret too. Restart the machines in turn three times: with the new secret as line 2 of --secret-file, with the lines swapped, and with the new one alone.`,
-      );
-    }
-    if (values[ALTERNATE] === undefined) {
-      throw new AdminError(
-        `${name} runs a release that cannot change its secret while it runs. Upgrade it first.`,
       );
     }
     holders.push({ server, secret: values[SECRET] });
