@@ -55,7 +55,7 @@ export class Census {
   preferredOf({ nodes }: Shard): NodeLine | undefined {
     const [first] = this.reportsOf(this.lines);
     const preferred = nodes.filter((line) =>
-      (this.reportOf(line) ?? first)?.members.get(line.id)?.isPreferred
+      (this.reportOf(line) ?? first)?.preferences.get(line.id)
     );
     return preferred.find((line) => this.reportOf(line)) ?? preferred.at(0);
   }

@@ -295,30 +295,18 @@ function* ofPlacement(
   }
 }
 
-/** A node's release as people see it; undefined if it has not answered. */
-export function releaseOf(
-  census: Census,
-  line: Shard["master"],
-): string | undefined {
-  return census.reportOf(line)?.info.get("aikv_version");
-}
-
 function* ofReleases(census: Census): Iterable<Finding> {
-  const groups = new Map<string, string[]>();
-  for (const line of census.lines) {
-    const release = releaseOf(census, line);
-    if (release === undefined) continue;
-    const formats = census.reportOf(line)!.members?.get(line.id)?.formats;
-    const key = formats ? `${release} with formats ${formats}` : release;
-    groups.set(key, [...groups.get(key) ?? [], census.nameOf(line)]);
-  }
+  const groups = Map.groupBy(
+    census.reportsOf(census.lines),
+    ({ info }) => info.get("aikv_version"),
+  );
   if (groups.size < 2) return;
-  const texts = [...groups].map(([key, names]) =>
-    `${key} on ${names.join(", ")}`
+  const texts = [...groups].map(([release, reports]) =>
+    `${release} on ${reports.map(({ self }) => census.nameOf(self)).join(", ")}`
   );
   yield warning(
     `The nodes run different releases: ${texts.join("; ")}`,
-    "Upgrade the remaining nodes one  at a time",
+    "Upgrade the remaining nodes one at a time",
   );
 }
 

@@ -273,7 +273,7 @@ function recordPreferences(layout: Layout, goal: Goal): Step | undefined {
     const { first } = goal.shards[index];
     if (first !== "preferred" && first !== "recorded") continue;
     for (const node of reports) {
-      const isPreferred = node.members.get(node.self.id)?.isPreferred;
+      const isPreferred = node.preferences.get(node.self.id);
       const isFirst = node === reports[0];
       // A node that the store does not list yet has no preference.
       if (isPreferred === undefined || isPreferred === isFirst) continue;

@@ -7,7 +7,7 @@ import { statusText, tableOf } from "../local_cluster/status.ts";
 import type { Connections } from "./connections.ts";
 import { type Census, takeCensus } from "./discovery.ts";
 import { byteStringsOf, ignoreServerError } from "../common/server.ts";
-import { diagnose, type Finding, releaseOf, warning } from "./findings.ts";
+import { diagnose, type Finding, warning } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
 import type { Report } from "./survey.ts";
 import { compareUsers } from "./users.ts";
@@ -99,7 +99,7 @@ function nodeTable(census: Census): string {
       const slots = rangesText(line.slots);
       return info === undefined ? [name, role, slots, "-", "-", "-"] : [
         ...[name, role, slots, info.keys.toLocaleString("en-US")],
-        ...[info.get("used_memory_human"), releaseOf(census, line)!],
+        ...[info.get("used_memory_human"), info.get("aikv_version")],
       ];
     })
   );

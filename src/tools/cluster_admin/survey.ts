@@ -23,14 +23,6 @@ export interface Migration {
   readonly lastError: string;
 }
 
-/** The facts that a node has published, from `CLUSTER MEMBERS`. */
-export interface Member {
-  /** Empty for a release that does not publish it. */
-  readonly release: string;
-  readonly formats: string;
-  readonly isPreferred: boolean;
-}
-
 /** The answers of one node. */
 export interface Report {
   readonly address: Address;
@@ -46,8 +38,8 @@ export interface Report {
   readonly self: NodeLine;
   /** The cluster as it sees it. */
   readonly lines: readonly NodeLine[];
-  /** By ID; undefined if its release does not have the command. */
-  readonly members: ReadonlyMap<string, Member> | undefined;
+  /** By the IDs of the nodes in the store: whether each is a preferred master. */
+  readonly preferences: ReadonlyMap<string, boolean>;
   readonly info: Info;
   readonly isClusterOk: boolean;
   /** It is deleting the keys of slots that it has given away. */
@@ -107,7 +99,7 @@ export async function ask(
       isTls: connections.isTls,
       self,
       lines,
-      members: await membersOf(server),
+      preferences: await preferencesOf(server),
       info,
       isClusterOk: state.includes("cluster_state:ok"),
       isTrimming: state.includes("active_trim_running:1"),
@@ -152,12 +144,9 @@ async function migrationsOf(server: Server): Promise<Migration[]> {
     }));
 }
 
-async function membersOf(server: Server): Promise<Map<string, Member>> {
+async function preferencesOf(server: Server): Promise<Map<string, boolean>> {
   const members = recordsOf(await server.call("CLUSTER", "MEMBERS"));
-  return new Map(members.map(({ id, release, formats, preferred }) => [
-    id,
-    { release, formats, isPreferred: preferred === "1" },
-  ]));
+  return new Map(members.map(({ id, preferred }) => [id, preferred === "1"]));
 }
 
 export function isReport(answer: Report | Silence): answer is Report {

@@ -35,7 +35,7 @@ function findingsOf(
         isConnected: line === self || cutOff !== self.id && cutOff !== line.id,
       })),
       ...{ info: new Info(info), isClusterOk: true, isTrimming: false },
-      members: new Map(),
+      preferences: new Map(),
       directOffset: self.port > 11_000 ? 5000 : 0,
     } satisfies Report;
   });

@@ -26,7 +26,12 @@ b 10.0.0.2:1@2 master - 0 0 1 ${link} ${last + 1}-16383`,
   const wanted = lines.map((self): Report[] => [{
     address: { host: self.ip, port: self.port },
     ...{ name: self.id, ip: self.ip, directOffset: 0, self, lines, info },
-    ...{ members: undefined, isClusterOk: true, isTrimming: false, migrations },
+    ...{
+      preferences: new Map(),
+      isClusterOk: true,
+      isTrimming: false,
+      migrations,
+    },
   }]);
   const shards = wanted.map(([{ address }]) => ({
     nodes: [address],
