@@ -9,7 +9,7 @@ import type { Stream } from "../../src/base/interfaces.ts";
 import { RespClient as OwnClient } from "../../src/base/resp/client.ts";
 import { Cluster } from "../../src/tools/common/cluster/cluster.ts";
 import { ClusterCopy } from "../../src/tools/follow/cluster/cluster_copy.ts";
-import { DEFAULT_INTAKE } from "../../src/tools/common/cluster/intake.ts";
+import { DEFAULT_TARGET_LIMITS } from "../../src/tools/common/cluster/target_limits.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { DenoNetwork } from "../../src/platform/deno/network.ts";
 import type { Endpoint } from "../../src/tools/common/address.ts";
@@ -147,7 +147,7 @@ for (const isBack of [false, true]) {
       const copy = await ClusterCopy.start({
         clock: new SystemClock(),
         codec: await startCodec(),
-        intake: DEFAULT_INTAKE,
+        limits: DEFAULT_TARGET_LIMITS,
         from,
         to,
         isAikv: false,

@@ -4,7 +4,7 @@
  */
 
 import { strict as assert } from "node:assert";
-import { DEFAULT_INTAKE } from "../../src/tools/common/cluster/intake.ts";
+import { DEFAULT_TARGET_LIMITS } from "../../src/tools/common/cluster/target_limits.ts";
 import {
   type SnapshotReader,
   writingCommands,
@@ -92,7 +92,7 @@ interoperabilityTest(
       const what = `seed ${seed}, ${wholeBytesMax}, ${pieceBytesMax}`;
       const commands = commandsOf(
         snapshot,
-        await codec.openSnapshot({ ...DEFAULT_INTAKE, wholeBytesMax }),
+        await codec.openSnapshot({ ...DEFAULT_TARGET_LIMITS, wholeBytesMax }),
         () => random.integer(1, pieceBytesMax),
       );
       const arePieces = commands.some(([name]) => name === "HMSET");

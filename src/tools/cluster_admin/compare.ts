@@ -1,7 +1,7 @@
 /** `aikv-cluster compare`: has every master compare its keys with its replicas' now. */
 
 import { byteStringOf, Info } from "../common/server.ts";
-import { takeCensus } from "./discovery.ts";
+import { discoverCluster } from "./discovery.ts";
 import { type Finding, ofConsistency, problem } from "./findings.ts";
 import type { AdminParts } from "./parts.ts";
 import { servingShards } from "./resharding.ts";
@@ -12,23 +12,23 @@ const POLL_MS = 200;
 
 /** Prints the differences, and resolves to whether all replicas were compared and agree. */
 export async function compare(parts: AdminParts): Promise<boolean> {
-  const census = await takeCensus(parts);
-  const shards = servingShards(census).filter(({ nodes }) => nodes.length > 1);
+  const view = await discoverCluster(parts);
+  const shards = servingShards(view).filter(({ nodes }) => nodes.length > 1);
   const findings: Finding[] = [];
   for (const { master, nodes } of shards) {
-    const report = census.reportOf(master);
+    const report = view.reportOf(master);
     const reason = report?.info.get("role") === "master"
       ? await compareShard(parts, report, nodes.length - 1)
       : "it does not answer as a master";
     if (reason === undefined) continue;
     findings.push(problem(
       `The comparison of ${
-        census.nameOf(master)
+        view.nameOf(master)
       } with its replicas is incomplete: ${reason}`,
       "Run aikv-cluster status. Replicas that are writable or evict keys are not compared",
     ));
   }
-  findings.push(...ofConsistency(await takeCensus(parts)));
+  findings.push(...ofConsistency(await discoverCluster(parts)));
   if (findings.length === 0) {
     parts.screen.line(
       shards.length === 0

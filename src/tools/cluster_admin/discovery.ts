@@ -8,23 +8,23 @@ import {
   ask,
   isReport,
   nameOf,
+  type ProbeFailure,
   type Report,
   type Shard,
   shardsOf,
-  type Silence,
 } from "./survey.ts";
 
 const POLL_MS = 500;
 
 /** The nodes of a cluster, and what each has answered. */
-export class Census {
+export class ClusterView {
   readonly lines: readonly NodeLine[];
   readonly shards: readonly Shard[];
-  readonly #answers: ReadonlyMap<string, Report | Silence>;
+  readonly #answers: ReadonlyMap<string, Report | ProbeFailure>;
 
   constructor(
     lines: readonly NodeLine[],
-    answers: ReadonlyMap<string, Report | Silence>,
+    answers: ReadonlyMap<string, Report | ProbeFailure>,
   ) {
     this.lines = lines;
     this.shards = shardsOf(lines);
@@ -41,7 +41,7 @@ export class Census {
     return isReport(answer) ? answer : undefined;
   }
 
-  silenceOf({ id }: NodeLine): Silence | undefined {
+  failureOf({ id }: NodeLine): ProbeFailure | undefined {
     const answer = this.#answers.get(id)!;
     return isReport(answer) ? undefined : answer;
   }
@@ -62,17 +62,17 @@ export class Census {
 }
 
 /** Asks every node once. Rejects with {@linkcode AdminError} if no seed answers. */
-export async function takeCensus(parts: AdminParts): Promise<Census> {
+export async function discoverCluster(parts: AdminParts): Promise<ClusterView> {
   const { connections, seeds } = parts;
   const ofSeeds = await Promise.all(seeds.map((one) => ask(connections, one)));
   const reports = ofSeeds.filter(isReport);
   if (reports.length === 0) {
-    throw new AdminError(`${(ofSeeds[0] as Silence).problem}.`);
+    throw new AdminError(`${(ofSeeds[0] as ProbeFailure).problem}.`);
   }
   const { lines } = anchorOf(reports);
   // Two nodes may claim one address, and a connection takes one call at a time.
-  const asked = new Map<string, Promise<Report | Silence>>();
-  const answerOf = async (line: NodeLine): Promise<Report | Silence> => {
+  const asked = new Map<string, Promise<Report | ProbeFailure>>();
+  const answerOf = async (line: NodeLine): Promise<Report | ProbeFailure> => {
     const known = reports.find(({ self }) => self.id === line.id);
     if (known !== undefined) return known;
     const address = addressOf(parts, line);
@@ -86,27 +86,27 @@ export async function takeCensus(parts: AdminParts): Promise<Census> {
     return isReport(answer) && answer.self.id !== line.id ? gone : answer;
   };
   const answers = await Promise.all(lines.map(answerOf));
-  return new Census(
+  return new ClusterView(
     lines,
     new Map(lines.map(({ id }, index) => [id, answers[index]])),
   );
 }
 
 /**
- * A census in which every node has either answered or is considered failed by the
+ * A view in which every node has either answered or is considered failed by the
  * cluster. Rejects with {@linkcode AdminError}.
  */
-export async function settledCensus(parts: AdminParts): Promise<Census> {
+export async function settledView(parts: AdminParts): Promise<ClusterView> {
   const { clock, screen, sleep, waitMs } = parts;
   const deadlineMs = clock.monotonicMs() + waitMs;
   for (;; await sleep(POLL_MS)) {
-    const census = await takeCensus(parts);
-    const [silence] = census.lines.filter(({ isFailed }) => !isFailed)
-      .flatMap((line) => census.silenceOf(line) ?? []);
-    if (silence === undefined) return census;
-    if (!silence.isTemporary) throw new AdminError(`${silence.problem}.`);
+    const view = await discoverCluster(parts);
+    const [failure] = view.lines.filter(({ isFailed }) => !isFailed)
+      .flatMap((line) => view.failureOf(line) ?? []);
+    if (failure === undefined) return view;
+    if (!failure.isTemporary) throw new AdminError(`${failure.problem}.`);
     const text =
-      `${silence.problem}, but the cluster does not consider it failed`;
+      `${failure.problem}, but the cluster does not consider it failed`;
     if (clock.monotonicMs() > deadlineMs) throw new AdminError(`${text}.`);
     screen.status("waiting", `Waiting: ${text}.`);
   }
@@ -114,12 +114,12 @@ export async function settledCensus(parts: AdminParts): Promise<Census> {
 
 /** Whether a node is the one that the user means by an ID, a name, `HOST:PORT` or `HOST`. */
 export function isMeant(
-  census: Census,
+  view: ClusterView,
   line: NodeLine,
   text: string,
 ): boolean {
-  const report = census.reportOf(line);
-  const address = (report ?? census.silenceOf(line)!).address;
+  const report = view.reportOf(line);
+  const address = (report ?? view.failureOf(line)!).address;
   const hosts = [line.ip, `[${line.ip}]`, line.hostname, address.host];
   // The advertised port may be the direct one, which users do not think of.
   const ports = [

@@ -2,7 +2,7 @@
 
 import { rangesText } from "../../base/slot_ranges.ts";
 import { uncovered } from "./balance.ts";
-import type { Census } from "./discovery.ts";
+import type { ClusterView } from "./discovery.ts";
 import { chooseMasters } from "./masters.ts";
 import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
@@ -19,22 +19,22 @@ export interface Finding {
 const IMBALANCE_MAX = 0.02;
 
 /** All findings, problems first. */
-export function diagnose(census: Census): Finding[] {
-  const serving = census.shards.filter(({ slotCount }) => slotCount > 0);
+export function diagnose(view: ClusterView): Finding[] {
+  const serving = view.shards.filter(({ slotCount }) => slotCount > 0);
   const findings = [
-    ...ofNodes(census),
-    ...ofOwnReports(census),
-    ...ofConsistency(census),
-    ...ofBus(census),
-    ...ofStore(census),
-    ...serving.flatMap((shard) => [...ofReplication(census, shard)]),
-    ...ofSlots(census),
-    ...ofPlacement(census, serving),
-    ...ofReleases(census),
-    ...ofBalance(census, serving),
+    ...ofNodes(view),
+    ...ofOwnReports(view),
+    ...ofConsistency(view),
+    ...ofBus(view),
+    ...ofStore(view),
+    ...serving.flatMap((shard) => [...ofReplication(view, shard)]),
+    ...ofSlots(view),
+    ...ofPlacement(view, serving),
+    ...ofReleases(view),
+    ...ofBalance(view, serving),
   ];
   const problems = findings.filter(({ level }) => level === "Problem");
-  const down = census.reportsOf(census.lines).find((one) => !one.isClusterOk);
+  const down = view.reportsOf(view.lines).find((one) => !one.isClusterOk);
   if (problems.length === 0 && down !== undefined) {
     const text = `${down.name} reports cluster_state:fail`;
     problems.push(problem(text, "Its log says why"));
@@ -55,31 +55,31 @@ function describe({ master }: Shard): string {
   return `shard of slots ${rangesText(master.slots.slice(0, 3))}${more}`;
 }
 
-function* ofNodes(census: Census): Iterable<Finding> {
-  for (const line of census.lines) {
-    const name = census.nameOf(line);
-    const silence = census.silenceOf(line);
-    const formatError = census.reportOf(line)?.info.get("cluster_format_error");
+function* ofNodes(view: ClusterView): Iterable<Finding> {
+  for (const line of view.lines) {
+    const name = view.nameOf(line);
+    const failure = view.failureOf(line);
+    const formatError = view.reportOf(line)?.info.get("cluster_format_error");
     if (formatError) {
       yield problem(`${name}: ${formatError}`, "Upgrade this node");
     }
-    if (silence === undefined) continue;
-    if (!silence.isTemporary) {
-      yield problem(silence.problem, "Check the node's settings and users");
+    if (failure === undefined) continue;
+    if (!failure.isTemporary) {
+      yield problem(failure.problem, "Check the node's settings and users");
     } else if (line.isFailed) {
       yield problem(
         `${name} is down`,
-        silence.address.name === undefined
+        failure.address.name === undefined
           ? "Start it or, if it is lost, run aikv-cluster replace --new HOST:PORT"
           : "cluster.log says why. If it was shut down, run aikv-cluster stop and then start",
       );
     } else {
       yield problem(
         // The address that was tried may be the node's direct port.
-        silence.problem.startsWith(`${name} `)
-          ? silence.problem
-          : `${name} does not answer: ${silence.problem}`,
-        /\bBUSY .* KILL/.test(silence.problem)
+        failure.problem.startsWith(`${name} `)
+          ? failure.problem
+          : `${name} does not answer: ${failure.problem}`,
+        /\bBUSY .* KILL/.test(failure.problem)
           ? "Wait for its script, or end it with SCRIPT KILL or FUNCTION KILL"
           : "Check that it runs, and that this is its address",
       );
@@ -88,14 +88,14 @@ function* ofNodes(census: Census): Iterable<Finding> {
 }
 
 /** What nodes report in their own words, whether or not their shard has a master. */
-function* ofOwnReports(census: Census): Iterable<Finding> {
-  for (const { info, name } of census.reportsOf(census.lines)) {
+function* ofOwnReports(view: ClusterView): Iterable<Finding> {
+  for (const { info, name } of view.reportsOf(view.lines)) {
     for (const field of ["cluster_shard_problem", "cluster_catalog_problem"]) {
       const text = info.get(field).replace(/\.$/, "").replace(
         /[\da-f]{40}/g,
         (id) => {
-          const line = census.lines.find((one) => one.id === id);
-          return line ? census.nameOf(line) : id;
+          const line = view.lines.find((one) => one.id === id);
+          return line ? view.nameOf(line) : id;
         },
       );
       if (text !== "") yield problem(`${name}: ${text}`, "");
@@ -114,18 +114,18 @@ function* ofOwnReports(census: Census): Iterable<Finding> {
 }
 
 /** The differences that comparisons of replicas with their masters have found. */
-export function* ofConsistency(census: Census): Iterable<Finding> {
+export function* ofConsistency(view: ClusterView): Iterable<Finding> {
   const inSlots = (text: string): string =>
     text && ` in slots ${text.replace(/^((?:[^,]+,){10}).+/, "$1…")}`;
-  for (const { master, nodes } of census.shards) {
-    const replicas = census.reportsOf(nodes.slice(1))
+  for (const { master, nodes } of view.shards) {
+    const replicas = view.reportsOf(nodes.slice(1))
       .filter(({ info }) => info.get("cluster_node_inconsistent") === "1");
-    const outvoted = census.reportOf(master)?.info.get(
+    const outvoted = view.reportOf(master)?.info.get(
       "cluster_compare_outvoted_slots",
     );
     if (outvoted && replicas.length > 0) {
       yield problem(
-        `All replicas agree against their master ${census.nameOf(master)}${
+        `All replicas agree against their master ${view.nameOf(master)}${
           inSlots(outvoted)
         }`,
         "Its data is probably wrong. To keep theirs, stop all nodes of the shard but one replica, send CLUSTER FAILOVER TAKEOVER to that, and start the others again",
@@ -143,8 +143,8 @@ export function* ofConsistency(census: Census): Iterable<Finding> {
 }
 
 /** The store lists a node as running even if the others cannot connect to it. */
-function* ofBus(census: Census): Iterable<Finding> {
-  const reports = census.reportsOf(census.lines);
+function* ofBus(view: ClusterView): Iterable<Finding> {
+  const reports = view.reportsOf(view.lines);
   const unconnected = new Map(reports.map(({ self, lines }) => [
     self.id,
     new Set(lines.filter((line) => !line.isConnected).map(({ id }) => id)),
@@ -169,13 +169,13 @@ function* ofBus(census: Census): Iterable<Finding> {
   }
 }
 
-function* ofStore(census: Census): Iterable<Finding> {
+function* ofStore(view: ClusterView): Iterable<Finding> {
   const cures = {
     unreachable: "Check that it runs, and the nodes' cluster-store",
     unwritable: "Check its free space, and etcd's alarms",
   };
   for (const [state, cure] of Object.entries(cures)) {
-    const names = census.reportsOf(census.lines)
+    const names = view.reportsOf(view.lines)
       .filter(({ info }) => info.get("cluster_store_state") === state)
       .map(({ name }) => name);
     if (names.length === 0) continue;
@@ -186,11 +186,11 @@ function* ofStore(census: Census): Iterable<Finding> {
   }
 }
 
-function* ofReplication(census: Census, shard: Shard): Iterable<Finding> {
-  const master = census.reportOf(shard.master);
-  const replicas = census.reportsOf(shard.nodes.slice(1));
+function* ofReplication(view: ClusterView, shard: Shard): Iterable<Finding> {
+  const master = view.reportOf(shard.master);
+  const replicas = view.reportsOf(shard.nodes.slice(1));
   // Nodes that all run and need a decision have given better advice themselves.
-  const reports = census.reportsOf(shard.nodes);
+  const reports = view.reportsOf(shard.nodes);
   if (
     reports.length === shard.nodes.length &&
     reports.some(({ info }) =>
@@ -231,16 +231,16 @@ function* ofReplication(census: Census, shard: Shard): Iterable<Finding> {
   }
 }
 
-function* ofSlots(census: Census): Iterable<Finding> {
-  const gaps = uncovered(census.lines.flatMap(({ slots }) => slots));
+function* ofSlots(view: ClusterView): Iterable<Finding> {
+  const gaps = uncovered(view.lines.flatMap(({ slots }) => slots));
   if (gaps.length > 0) {
-    const hasSlots = census.shards.some(({ slotCount }) => slotCount > 0);
+    const hasSlots = view.shards.some(({ slotCount }) => slotCount > 0);
     yield problem(
       `Slots ${rangesText(gaps)} have no owner`,
       `Run aikv-cluster ${hasSlots ? "rebalance" : "apply"}`,
     );
   }
-  for (const report of census.reportsOf(census.lines)) {
+  for (const report of view.reportsOf(view.lines)) {
     const { address, migrations, name, self: { openSlots } } = report;
     if (openSlots.length > 0) {
       yield problem(
@@ -259,15 +259,15 @@ function* ofSlots(census: Census): Iterable<Finding> {
 }
 
 function* ofPlacement(
-  census: Census,
+  view: ClusterView,
   serving: readonly Shard[],
 ): Iterable<Finding> {
   const machinesOf = (lines: Shard["nodes"]) =>
     lines.map(({ ip }) => ip).filter((ip) => ip !== "");
   // A cluster on one machine is that on purpose.
-  const isSpread = new Set(machinesOf(census.lines)).size > 1;
+  const isSpread = new Set(machinesOf(view.lines)).size > 1;
   const hasReplicas = serving.some(({ nodes }) => nodes.length > 1);
-  const chosen = chooseMasters(census, serving);
+  const chosen = chooseMasters(view, serving);
   for (const [index, shard] of serving.entries()) {
     const machines = machinesOf(shard.nodes);
     const shared = machines.find((ip, at) => machines.indexOf(ip) !== at);
@@ -285,9 +285,9 @@ function* ofPlacement(
     }
     if (chosen[index] === shard.master) continue;
     const [master, better] = [shard.master, chosen[index]]
-      .map((line) => census.nameOf(line));
+      .map((line) => view.nameOf(line));
     yield warning(
-      census.preferredOf(shard) === undefined
+      view.preferredOf(shard) === undefined
         ? `The master ${master} is on a machine with more masters than that of its replica ${better}`
         : `${master} is a master in place of the preferred node ${better}`,
       "Run aikv-cluster restore-masters",
@@ -295,14 +295,14 @@ function* ofPlacement(
   }
 }
 
-function* ofReleases(census: Census): Iterable<Finding> {
+function* ofReleases(view: ClusterView): Iterable<Finding> {
   const groups = Map.groupBy(
-    census.reportsOf(census.lines),
+    view.reportsOf(view.lines),
     ({ info }) => info.get("aikv_version"),
   );
   if (groups.size < 2) return;
   const texts = [...groups].map(([release, reports]) =>
-    `${release} on ${reports.map(({ self }) => census.nameOf(self)).join(", ")}`
+    `${release} on ${reports.map(({ self }) => view.nameOf(self)).join(", ")}`
   );
   yield warning(
     `The nodes run different releases: ${texts.join("; ")}`,
@@ -311,7 +311,7 @@ function* ofReleases(census: Census): Iterable<Finding> {
 }
 
 function* ofBalance(
-  census: Census,
+  view: ClusterView,
   serving: readonly Shard[],
 ): Iterable<Finding> {
   const counts = serving.map(({ slotCount }) => slotCount);
@@ -322,10 +322,10 @@ function* ofBalance(
       "Run aikv-cluster rebalance",
     );
   }
-  for (const { master, slotCount } of census.shards) {
+  for (const { master, slotCount } of view.shards) {
     if (slotCount > 0 || serving.length === 0) continue;
     yield warning(
-      `The master ${census.nameOf(master)} owns no slots`,
+      `The master ${view.nameOf(master)} owns no slots`,
       "Run aikv-cluster add-shard or remove-shard for its shard",
     );
   }

@@ -1,7 +1,7 @@
 /** `aikv-cluster restore-masters`: returns the masters to their preferred nodes. */
 
 import type { NodeLine } from "../common/node_lines.ts";
-import { type Census, settledCensus } from "./discovery.ts";
+import { type ClusterView, settledView } from "./discovery.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
 import { reconcile } from "./reconcile.ts";
 import { KEEPING, servingShards } from "./resharding.ts";
@@ -12,11 +12,11 @@ import type { Shard } from "./survey.ts";
  * without a preference are used to even out the masters per machine, by local search.
  */
 export function chooseMasters(
-  census: Census,
+  view: ClusterView,
   shards: readonly Shard[],
 ): NodeLine[] {
-  const runs = (line: NodeLine) => census.reportOf(line) !== undefined;
-  const preferred = shards.map((shard) => census.preferredOf(shard));
+  const runs = (line: NodeLine) => view.reportOf(line) !== undefined;
+  const preferred = shards.map((shard) => view.preferredOf(shard));
   const chosen = shards.map(({ master }, index) => {
     const line = preferred[index];
     return line !== undefined && runs(line) ? line : master;
@@ -42,15 +42,15 @@ export function chooseMasters(
 /** Promotes the chosen masters of the shards that `includes` selects, one at a time. */
 export async function promoteChosen(
   parts: AdminParts,
-  census: Census,
+  view: ClusterView,
   includes: (shard: Shard) => boolean,
 ): Promise<void> {
-  const serving = servingShards(census);
-  const chosen = chooseMasters(census, serving);
+  const serving = servingShards(view);
+  const chosen = chooseMasters(view, serving);
   const shards = serving.flatMap((shard, index) => {
     if (!includes(shard) || chosen[index] === shard.master) return [];
     const lines = [...new Set([chosen[index], ...shard.nodes])];
-    const nodes = census.reportsOf(lines).map(({ address }) => address);
+    const nodes = view.reportsOf(lines).map(({ address }) => address);
     return [{ nodes, first: "master" as const }];
   });
   if (shards.length > 0) await reconcile(parts, { ...KEEPING, shards });
@@ -58,12 +58,12 @@ export async function promoteChosen(
 
 /** Rejects with {@linkcode AdminError}, after doing the rest, if a preferred node is down. */
 export async function restoreMasters(parts: AdminParts): Promise<void> {
-  const census = await settledCensus(parts);
-  await promoteChosen(parts, census, () => true);
-  const down = servingShards(census)
-    .flatMap((shard) => census.preferredOf(shard) ?? [])
-    .filter((line) => census.reportOf(line) === undefined)
-    .map((line) => census.nameOf(line));
+  const view = await settledView(parts);
+  await promoteChosen(parts, view, () => true);
+  const down = servingShards(view)
+    .flatMap((shard) => view.preferredOf(shard) ?? [])
+    .filter((line) => view.reportOf(line) === undefined)
+    .map((line) => view.nameOf(line));
   if (down.length > 0) {
     throw new AdminError(`Preferred masters are down: ${down.join(", ")}.`);
   }

@@ -10,7 +10,7 @@ import type { Action, Goal, Step } from "./goal.ts";
 import { anchorOf } from "./layout.ts";
 import { addressOf, AdminError, type AdminParts } from "./parts.ts";
 import { nextStep } from "./plan.ts";
-import { ask, isReport, type Report, type Silence } from "./survey.ts";
+import { ask, isReport, type ProbeFailure, type Report } from "./survey.ts";
 
 const POLL_MS_MIN = 20;
 const POLL_MS_MAX = 500;
@@ -106,7 +106,7 @@ class Reconciler {
         Promise.all(nodes.map((address) => ask(connections, address)))
       ),
     );
-    const silent = answers.flat().filter((one): one is Silence =>
+    const silent = answers.flat().filter((one): one is ProbeFailure =>
       !isReport(one)
     );
     if (silent.length > 0) {

@@ -2,7 +2,7 @@
 
 import { addressText } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
-import { type Census, isMeant, settledCensus } from "./discovery.ts";
+import { type ClusterView, isMeant, settledView } from "./discovery.ts";
 import type { WantedShard } from "./goal.ts";
 import { promoteChosen } from "./masters.ts";
 import type { Options } from "./options.ts";
@@ -28,24 +28,24 @@ export async function replace(
   const [addresses] = options.addressLists("new", parts.local?.addresses);
   parts.local?.restore(addresses);
   const fresh = await reach(parts, addresses);
-  const census = await settledCensus(parts);
+  const view = await settledView(parts);
   const isNew = ({ id }: NodeLine) => fresh.some(({ self }) => self.id === id);
-  const old = findOld(census, options.text("old"), fresh)
+  const old = findOld(view, options.text("old"), fresh)
     .filter((line) => !isNew(line));
-  const plan = pairUp(census, old, fresh);
+  const plan = pairUp(view, old, fresh);
   const isOld = ({ id }: NodeLine) => old.some((one) => one.id === id);
   const lost = plan.find(({ shard }) =>
-    census.reportsOf(shard.nodes).length === 0
+    view.reportsOf(shard.nodes).length === 0
   );
   if (lost !== undefined && !acceptsDataLoss) {
     throw new AdminError(
       `No running node has the keys of ${
-        census.nameOf(lost.shard.master)
+        view.nameOf(lost.shard.master)
       }. Start a node of that shard with its data or, if they are lost for good, add --accept-data-loss yes.`,
     );
   }
   const wanted = (keepsOld: boolean) =>
-    plan.map((one) => wantedShard(census, one, keepsOld))
+    plan.map((one) => wantedShard(view, one, keepsOld))
       .filter(({ nodes }) => nodes.length > 0);
   parts.local?.checkFirstStays(wanted(false).flatMap(({ nodes }) => nodes));
   const goal = { ...KEEPING, acceptsDataLoss, isBalanced: lost !== undefined };
@@ -57,25 +57,25 @@ export async function replace(
   });
   await reconcile(parts, { ...goal, shards: wanted(false), removes: isOld });
   // The node that the tool was given may be an old one.
-  const after = await settledCensus({ ...parts, seeds: addresses });
+  const after = await settledView({ ...parts, seeds: addresses });
   await promoteChosen(parts, after, ({ nodes }) => nodes.some(isNew));
   parts.screen.line(
     old.length === 0
       ? "Nothing was replaced: the new nodes are in the cluster already, and no old node is."
       : `The new nodes are in sync, and these are removed: ${
-        old.map((line) => census.nameOf(line)).join(", ")
+        old.map((line) => view.nameOf(line)).join(", ")
       }.`,
   );
 }
 
 /** The nodes that `--old` names, or else all failed ones. */
 function findOld(
-  census: Census,
+  view: ClusterView,
   list: string | undefined,
   fresh: readonly Report[],
 ): NodeLine[] {
   if (list === undefined) {
-    return census.lines.filter((line) => census.reportOf(line) === undefined);
+    return view.lines.filter((line) => view.reportOf(line) === undefined);
   }
   const texts = list.split(",");
   // A node loses its address when a new node answers there.
@@ -83,19 +83,19 @@ function findOld(
     [address.host, addressText(address), ip, name]
       .some((one) => texts.includes(one))
   );
-  return census.lines.filter((line) =>
-    texts.some((text) => isMeant(census, line, text)) ||
+  return view.lines.filter((line) =>
+    texts.some((text) => isMeant(view, line, text)) ||
     isReused && line.isFailed && line.ip === ""
   );
 }
 
 /** Gives each old node a new one, with the same port where there is one. */
 function pairUp(
-  census: Census,
+  view: ClusterView,
   old: readonly NodeLine[],
   fresh: readonly Report[],
 ): Replacement[] {
-  const plan = servingShards(census).map((shard) => ({
+  const plan = servingShards(view).map((shard) => ({
     shard,
     leaving: shard.nodes.filter((line) => old.includes(line)),
     coming: fresh.filter(({ self }) =>
@@ -109,7 +109,7 @@ function pairUp(
     leaving.slice(coming.length).map((line) => ({ line, coming }))
   );
   if (vacancies.length !== spare.length) {
-    const names = vacancies.map(({ line }) => census.nameOf(line)).join(", ");
+    const names = vacancies.map(({ line }) => view.nameOf(line)).join(", ");
     throw new AdminError(
       vacancies.length === 0
         ? "There is no node to replace: --old names none in the cluster, or none has failed."
@@ -131,17 +131,17 @@ function pairUp(
 
 /** A new node inherits the preference of the node that it replaces. */
 function wantedShard(
-  census: Census,
+  view: ClusterView,
   { shard, leaving, coming }: Replacement,
   keepsOld: boolean,
 ): WantedShard {
-  const staying = census.reportsOf(
+  const staying = view.reportsOf(
     shard.nodes.filter((line) =>
       (keepsOld || !leaving.includes(line)) &&
       !coming.some(({ self }) => self.id === line.id)
     ),
   );
-  const preferred = census.preferredOf(shard);
+  const preferred = view.preferredOf(shard);
   const inherits = preferred !== undefined && leaving.includes(preferred);
   const reports = inherits ? [...coming, ...staying] : [...staying, ...coming];
   const nodes = reports.map(({ address }) => address);

@@ -2,7 +2,7 @@
 
 import { type Address, parseAddress } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
-import { type Census, isMeant, settledCensus } from "./discovery.ts";
+import { type ClusterView, isMeant, settledView } from "./discovery.ts";
 import type { Goal, WantedShard } from "./goal.ts";
 import type { Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
@@ -21,24 +21,24 @@ export const KEEPING: Omit<Goal, "shards"> = {
 
 /** The shards as they are, with those of their nodes that run. */
 export function unchanged(
-  census: Census,
+  view: ClusterView,
   shards: readonly Shard[],
 ): WantedShard[] {
   return shards.map(({ nodes }) => ({
-    nodes: census.reportsOf(nodes).map(({ address }) => address),
+    nodes: view.reportsOf(nodes).map(({ address }) => address),
     first: "any" as const,
   })).filter(({ nodes }) => nodes.length > 0);
 }
 
 /** The shards that own slots, or are importing their first ones. */
-export function servingShards(census: Census): Shard[] {
-  const shards = census.shards.filter(({ master, slotCount }) =>
-    slotCount > 0 || census.reportOf(master)?.migrations.length
+export function servingShards(view: ClusterView): Shard[] {
+  const shards = view.shards.filter(({ master, slotCount }) =>
+    slotCount > 0 || view.reportOf(master)?.migrations.length
   );
   if (shards.length > 0) return shards;
   throw new AdminError(
     `${
-      census.nameOf(census.lines[0])
+      view.nameOf(view.lines[0])
     } is not in a cluster that serves slots. Create one with aikv-cluster apply.`,
   );
 }
@@ -70,29 +70,27 @@ export async function addShard(
 ): Promise<void> {
   const added = options.addressLists("shard", parts.local?.addresses);
   const reports = await reach(parts, added.flat());
-  const census = await settledCensus(parts);
+  const view = await settledView(parts);
   const isNew = ({ id }: NodeLine) =>
     reports.some(({ self }) => self.id === id);
-  for (const { nodes } of census.shards) {
+  for (const { nodes } of view.shards) {
     const node = nodes.find(isNew);
     const other = nodes.find((one) => !isNew(one));
     if (node === undefined || other === undefined) continue;
     throw new AdminError(
-      `${census.nameOf(node)} is already in a shard with ${
-        census.nameOf(other)
-      }.`,
+      `${view.nameOf(node)} is already in a shard with ${view.nameOf(other)}.`,
     );
   }
-  const old = servingShards(census).filter(({ master }) => !isNew(master));
+  const old = servingShards(view).filter(({ master }) => !isNew(master));
   await reconcile(parts, {
     ...KEEPING,
     shards: [
-      ...unchanged(census, old),
+      ...unchanged(view, old),
       ...added.map((nodes) => ({ nodes, first: "preferred" as const })),
     ],
     isBalanced: true,
   });
-  const wasThere = old.length + added.length === servingShards(census).length;
+  const wasThere = old.length + added.length === servingShards(view).length;
   const outcome = wasThere ? "was already in the cluster" : "is added";
   parts.screen.line(`The shard ${outcome}, and the slots are balanced.`);
 }
@@ -103,12 +101,12 @@ export async function removeShard(
   options: Options,
 ): Promise<void> {
   const text = options.required("shard");
-  const census = await settledCensus(parts);
-  const named = await findNode(parts, census, text);
-  const shard = census.shards.find(({ nodes }) => nodes.includes(named))!;
+  const view = await settledView(parts);
+  const named = await findNode(parts, view, text);
+  const shard = view.shards.find(({ nodes }) => nodes.includes(named))!;
   const staying = unchanged(
-    census,
-    servingShards(census).filter((one) => one !== shard),
+    view,
+    servingShards(view).filter((one) => one !== shard),
   );
   if (staying.length === 0) {
     throw new AdminError(
@@ -126,20 +124,20 @@ export async function removeShard(
     lastToLeave: named.id,
     drains: (nodes) => nodes.every(leaves),
   });
-  const names = shard.nodes.map((line) => census.nameOf(line)).join(", ");
+  const names = shard.nodes.map((line) => view.nameOf(line)).join(", ");
   parts.screen.line(`The shard is removed: ${names}.`);
 }
 
 async function findNode(
   { connections }: AdminParts,
-  census: Census,
+  view: ClusterView,
   text: string,
 ): Promise<NodeLine> {
-  let found = census.lines.filter((line) => isMeant(census, line, text));
+  let found = view.lines.filter((line) => isMeant(view, line, text));
   if (found.length === 0 && text.includes(":")) {
     // A host name that the node does not announce.
     const answer = await ask(connections, parseAddress("--shard", text));
-    found = census.lines.filter(({ id }) =>
+    found = view.lines.filter(({ id }) =>
       isReport(answer) && id === answer.self.id
     );
   }
@@ -153,8 +151,8 @@ async function findNode(
 
 /** Gives the shards that serve equal numbers of slots, including any that have no owner. */
 export async function rebalance(parts: AdminParts): Promise<void> {
-  const census = await settledCensus(parts);
-  const shards = unchanged(census, servingShards(census));
+  const view = await settledView(parts);
+  const shards = unchanged(view, servingShards(view));
   await reconcile(parts, { ...KEEPING, shards, isBalanced: true });
   parts.screen.line("The slots are balanced.");
 }

@@ -12,7 +12,7 @@ import { type ByteString, fromText } from "../../base/byte_string.ts";
 import { GENERATED_SECRET, SECRET_BYTES_MIN } from "../../cluster/options.ts";
 import { readSecrets, STORE_PREFIX } from "../common/secret_file.ts";
 import { recordOf, type Server, ServerError } from "../common/server.ts";
-import { settledCensus } from "./discovery.ts";
+import { settledView } from "./discovery.ts";
 import type { Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
 
@@ -85,11 +85,11 @@ export async function rotateSecret(
 }
 
 async function findHolders(parts: AdminParts): Promise<Holder[]> {
-  const census = await settledCensus(parts);
+  const view = await settledView(parts);
   const holders: Holder[] = [];
-  for (const line of census.lines) {
-    const name = census.nameOf(line);
-    const report = census.reportOf(line);
+  for (const line of view.lines) {
+    const name = view.nameOf(line);
+    const report = view.reportOf(line);
     if (report === undefined) {
       throw new AdminError(
         `${name} is down and would be locked out. Start it or replace it first.`,

@@ -5,7 +5,7 @@ import { rangesText } from "../../base/slot_ranges.ts";
 import type { NodeAccess } from "../local_cluster/host.ts";
 import { statusText, tableOf } from "../local_cluster/status.ts";
 import type { Connections } from "./connections.ts";
-import { type Census, takeCensus } from "./discovery.ts";
+import { type ClusterView, discoverCluster } from "./discovery.ts";
 import { byteStringsOf, ignoreServerError } from "../common/server.ts";
 import { diagnose, type Finding, warning } from "./findings.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
@@ -21,9 +21,9 @@ export async function status(
 ): Promise<boolean> {
   const { files, local, screen } = parts;
   if (local === undefined) {
-    const census = await takeCensus(parts);
-    screen.line(nodeTable(census));
-    const findings = await findingsOf(parts, census);
+    const view = await discoverCluster(parts);
+    screen.line(nodeTable(view));
+    const findings = await findingsOf(parts, view);
     if (findings.every(({ level }) => level === "Note")) {
       screen.line("\nNo problems found.");
     }
@@ -35,15 +35,15 @@ export async function status(
   );
   screen.line(text);
   try {
-    const census = await takeCensus(parts);
-    const hasOthers = census.shards.flatMap(({ nodes }) => nodes)
-      .some((line) => census.reportOf(line) && !ids.includes(line.id));
+    const view = await discoverCluster(parts);
+    const hasOthers = view.shards.flatMap(({ nodes }) => nodes)
+      .some((line) => view.reportOf(line) && !ids.includes(line.id));
     if (hasOthers) {
       screen.line(
-        `\nWith the nodes outside this directory:\n${nodeTable(census)}`,
+        `\nWith the nodes outside this directory:\n${nodeTable(view)}`,
       );
     }
-    return print(parts, await findingsOf(parts, census)) && isWell;
+    return print(parts, await findingsOf(parts, view)) && isWell;
   } catch (error) {
     // No node answers, as the table says.
     if (error instanceof AdminError) return false;
@@ -53,11 +53,11 @@ export async function status(
 
 async function findingsOf(
   { connections }: AdminParts,
-  census: Census,
+  view: ClusterView,
 ): Promise<Finding[]> {
-  const reports = census.reportsOf(census.lines);
+  const reports = view.reportsOf(view.lines);
   return [
-    ...diagnose(census),
+    ...diagnose(view),
     ...await compareUsers(connections, reports),
     ...await slowScripts(connections, reports),
   ];
@@ -90,11 +90,11 @@ export function print(
   return findings.every(({ level }) => level !== "Problem");
 }
 
-function nodeTable(census: Census): string {
-  const rows = census.shards.flatMap(({ master, nodes }) =>
+function nodeTable(view: ClusterView): string {
+  const rows = view.shards.flatMap(({ master, nodes }) =>
     nodes.map((line) => {
-      const { info } = census.reportOf(line) ?? {};
-      const name = census.nameOf(line).replace(/ \(node .*/, "");
+      const { info } = view.reportOf(line) ?? {};
+      const name = view.nameOf(line).replace(/ \(node .*/, "");
       const role = line === master ? "master" : "replica";
       const slots = rangesText(line.slots);
       return info === undefined ? [name, role, slots, "-", "-", "-"] : [

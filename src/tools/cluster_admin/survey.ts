@@ -48,7 +48,7 @@ export interface Report {
 }
 
 /** A node that gave no report. */
-export interface Silence {
+export interface ProbeFailure {
   readonly address: Address;
   /** A sentence that names the node. */
   readonly problem: string;
@@ -71,7 +71,7 @@ const ENDED = ["completed", "canceled", "failed"];
 export async function ask(
   connections: Connections,
   address: Address,
-): Promise<Report | Silence> {
+): Promise<Report | ProbeFailure> {
   const server = connections.at(address);
   const name = address.name ?? addressText(address);
   try {
@@ -149,7 +149,7 @@ async function preferencesOf(server: Server): Promise<Map<string, boolean>> {
   return new Map(members.map(({ id, preferred }) => [id, preferred === "1"]));
 }
 
-export function isReport(answer: Report | Silence): answer is Report {
+export function isReport(answer: Report | ProbeFailure): answer is Report {
   return "self" in answer;
 }
 

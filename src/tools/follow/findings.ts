@@ -37,7 +37,7 @@ export function cutoverProblem(
 }
 
 /** Prints the findings. Returns an exit code if the program ends here. */
-export function tellFindings(
+export function printFindings(
   screen: Screen,
   findings: Found,
   options: MovingOptions,

@@ -13,7 +13,7 @@ import { count, megabytes } from "../common/words.ts";
 import { check, checkCutover, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
 import { factsOf, type ServerFacts } from "./facts.ts";
-import { cutoverProblem, tellFindings } from "./findings.ts";
+import { cutoverProblem, printFindings } from "./findings.ts";
 import { compareIndexes, needsSkipOption, SKIP_OPTION } from "./indexes.ts";
 import {
   MODULE_SETTING,
@@ -29,7 +29,7 @@ import {
 } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
 import { EXIT, type MovingParts } from "./parts.ts";
-import { Progress, type Standing } from "./progress.ts";
+import { Progress, type SyncStatus } from "./progress.ts";
 import { passReceipts } from "./receipts.ts";
 import { SwitchError, switchOver } from "./switch.ts";
 
@@ -126,7 +126,7 @@ class Move {
       ...check(from, to, this.#options),
       ...datatypeNotes(from.info, to.info),
     ];
-    const exitCode = tellFindings(this.#screen, findings, this.#options);
+    const exitCode = printFindings(this.#screen, findings, this.#options);
     if (exitCode !== undefined) return exitCode;
     if (needsModuleFormat(from, to)) await useModuleFormat(this.#from);
     if (isSwitching && needsModuleFormat(to, from)) {
@@ -182,14 +182,14 @@ class Move {
     let linkedMs = seenMs;
     let wasLinked = false;
     for (; !isInterrupted(); await sleep(POLL_MS)) {
-      let standing: Standing;
+      let status: SyncStatus;
       let info: Info;
       try {
         // In this order the new one never seems to be ahead.
         info = await this.#from.info();
         const toInfo = await this.#to.info();
-        standing = progress.add(clock.monotonicMs(), info, toInfo);
-        if (standing.isInSync) checkHistory(info, toInfo);
+        status = progress.add(clock.monotonicMs(), info, toInfo);
+        if (status.isInSync) checkHistory(info, toInfo);
       } catch (error) {
         const isAbsent = error instanceof ServerError && error.isAbsence;
         const absenceMs = clock.monotonicMs() - seenMs;
@@ -198,22 +198,22 @@ class Move {
         continue;
       }
       seenMs = clock.monotonicMs();
-      this.#screen.status(standing.phase, standing.text);
-      if (standing.advice !== undefined) this.#screen.line(standing.advice);
-      if (standing.phase === "independent") {
+      this.#screen.status(status.phase, status.text);
+      if (status.advice !== undefined) this.#screen.line(status.advice);
+      if (status.phase === "independent") {
         this.#screen.line(
           "The new server was made a master by a command or a restart. Run this command again to restart replication.",
         );
         return EXIT.unusable;
       }
-      if (standing.phase !== "connecting") {
+      if (status.phase !== "connecting") {
         linkedMs = seenMs;
         wasLinked = true;
       } else if (seenMs - linkedMs > UNLINKED_MS_MAX) {
         return await this.#giveUp(wasLinked);
       }
-      if (standing.isHopeless) return await this.#giveUp(false);
-      if (standing.isInSync && !wasInSync) {
+      if (status.isHopeless) return await this.#giveUp(false);
+      if (status.isInSync && !wasInSync) {
         wasInSync = true;
         const exitCode = await this.#onSync(info);
         if (exitCode !== "watch") return exitCode;

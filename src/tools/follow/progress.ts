@@ -19,7 +19,7 @@ export type Phase =
   | "following";
 
 /** Where things stand. */
-export interface Standing {
+export interface SyncStatus {
   readonly phase: Phase;
   /** For people. */
   readonly text: string;
@@ -63,7 +63,7 @@ export class Progress {
   #advised = new Set<string>();
 
   /** Takes what both servers say now, the old one having been asked first. */
-  add(nowMs: number, from: Info, to: Info): Standing {
+  add(nowMs: number, from: Info, to: Info): SyncStatus {
     const phase = phaseOf(from, to);
     const offset = from.number("master_repl_offset");
     const doneBytes = to.number(DONE_FIELDS[phase] ?? "");

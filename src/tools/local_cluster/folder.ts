@@ -194,7 +194,7 @@ export class ClusterFolder {
     return withDirectives(text, directives);
   }
 
-  // ------------------------------------------------------------- the keeper
+  // ---------------------------------------------------------- the supervisor
 
   get #logPath(): string {
     return `${this.path}/cluster.log`;

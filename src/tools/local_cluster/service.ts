@@ -4,7 +4,7 @@ import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import { form, masterCount } from "./forming.ts";
 import type { Host } from "./host.ts";
-import { NodeKeeper } from "./keeper.ts";
+import { NodeSupervisor } from "./supervisor.ts";
 import { NodeError } from "./node_client.ts";
 import { awaitReplication, findReplicationProblem } from "./replication.ts";
 import { moveShare } from "./sharing.ts";
@@ -19,9 +19,9 @@ const RETRY_MS = 2000;
 export class Service {
   readonly #host: Host;
   readonly #folder: ClusterFolder;
-  #keepers: NodeKeeper[] = [];
+  #supervisors: NodeSupervisor[] = [];
   /** Those of removed nodes, whose processes may still be ending. */
-  readonly #retired: NodeKeeper[] = [];
+  readonly #retired: NodeSupervisor[] = [];
   readonly #whenEnded: Promise<void>;
   #noteEnd = () => {};
   /** All nodes have served: what fails now may get better. */
@@ -48,7 +48,7 @@ export class Service {
       await Promise.race([this.#whenEnded, this.#serve()]);
     } catch (error) {
       this.end();
-      if (this.#keepers.length > 0) await this.#whenEnded;
+      if (this.#supervisors.length > 0) await this.#whenEnded;
       throw error;
     }
     return this.#failure;
@@ -57,7 +57,7 @@ export class Service {
   /** Ends all nodes in an orderly way; the second time, without saving their data. */
   end(): void {
     this.#isEnding = true;
-    for (const keeper of this.#keepers) keeper.end();
+    for (const supervisor of this.#supervisors) supervisor.end();
   }
 
   #fail(reason: string): void {
@@ -70,21 +70,21 @@ export class Service {
 
   /** Starts nodes that do not run yet. */
   #startNodes(nodes: readonly LocalNode[]): void {
-    for (const node of nodes.slice(this.#keepers.length)) {
-      const keeper = new NodeKeeper(this.#host, node);
-      this.#keepers.push(keeper);
-      this.#keep(keeper);
+    for (const node of nodes.slice(this.#supervisors.length)) {
+      const supervisor = new NodeSupervisor(this.#host, node);
+      this.#supervisors.push(supervisor);
+      this.#supervise(supervisor);
     }
   }
 
-  async #keep(keeper: NodeKeeper): Promise<void> {
-    await keeper.run((reason) => {
+  async #supervise(supervisor: NodeSupervisor): Promise<void> {
+    await supervisor.run((reason) => {
       if (this.#isProven) return false;
-      this.#fail(`${keeper.node.name} cannot start: ${reason}`);
+      this.#fail(`${supervisor.node.name} cannot start: ${reason}`);
       return true;
     });
-    const keepers = [...this.#keepers, ...this.#retired];
-    if (keepers.some(({ isRunning }) => isRunning)) return;
+    const supervisors = [...this.#supervisors, ...this.#retired];
+    if (supervisors.some(({ isRunning }) => isRunning)) return;
     // One that is about to start again would be alone: all others were shut down.
     this.end();
     this.#noteEnd();
@@ -95,7 +95,7 @@ export class Service {
   async #serve(): Promise<void> {
     while (!this.#isEnding) {
       const nodes = this.#look();
-      if (nodes.length > this.#keepers.length) await this.#begin(nodes);
+      if (nodes.length > this.#supervisors.length) await this.#begin(nodes);
       else if (this.#isDegraded) {
         const problem = await findReplicationProblem(this.#host, nodes);
         if (problem === undefined) this.#announce(nodes, undefined);
@@ -107,14 +107,14 @@ export class Service {
 
   /** The nodes that the folder has. Throws what is wrong with it, but not once nodes run. */
   #look(): readonly LocalNode[] {
-    const known = () => this.#keepers.map(({ node }) => node);
+    const known = () => this.#supervisors.map(({ node }) => node);
     try {
       const { nodes, removed = [] } = this.#folder.facts;
       this.#retire(removed);
-      return nodes > this.#keepers.length ? this.#folder.nodes : known();
+      return nodes > this.#supervisors.length ? this.#folder.nodes : known();
     } catch (error) {
       // The process that adds nodes says it, too.
-      if (this.#keepers.length > 0) return known();
+      if (this.#supervisors.length > 0) return known();
       throw error;
     }
   }
@@ -123,12 +123,14 @@ export class Service {
   #retire(numbers: readonly number[]): void {
     for (const number of numbers) {
       const name = `node${number}`;
-      const keeper = this.#keepers.find(({ node }) => node.name === name);
-      if (keeper === undefined) continue;
+      const supervisor = this.#supervisors.find(({ node }) =>
+        node.name === name
+      );
+      if (supervisor === undefined) continue;
       this.#host.log(`${name} was removed from the cluster; stopping it.`);
-      this.#keepers = this.#keepers.filter((one) => one !== keeper);
-      this.#retired.push(keeper);
-      keeper.end();
+      this.#supervisors = this.#supervisors.filter((one) => one !== supervisor);
+      this.#retired.push(supervisor);
+      supervisor.end();
     }
   }
 
@@ -136,7 +138,7 @@ export class Service {
   async #begin(nodes: readonly LocalNode[]): Promise<void> {
     const host = this.#host;
     const { joined, replicas } = this.#folder.facts;
-    const running = this.#keepers.length;
+    const running = this.#supervisors.length;
     const count = `${nodes.length - running}${running > 0 ? " more" : ""}`;
     const things = nodes.length - running === 1 ? "node" : "nodes";
     host.log(`Starting ${count} ${things} in ${this.#folder.path}`);

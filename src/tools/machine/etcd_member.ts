@@ -15,10 +15,10 @@ import { EtcdAdmin, type Member } from "./etcd_admin.ts";
 import {
   endOrphan,
   type EtcdHost,
-  EtcdKeeper,
   type EtcdStart,
+  EtcdSupervisor,
   REMOVED,
-} from "./etcd_keeper.ts";
+} from "./etcd_supervisor.ts";
 import { type MachineFolder, othersOf } from "./folder.ts";
 import {
   askOthers,
@@ -49,7 +49,7 @@ export interface MemberParts {
 /** Its steps reject with `AdminError` or `EtcdError` if they are to be tried again. */
 export class EtcdMember {
   readonly #parts: MemberParts;
-  #keeper: EtcdKeeper | undefined = undefined;
+  #supervisor: EtcdSupervisor | undefined = undefined;
   #running: Promise<void> = Promise.resolve();
   #isClosed = false;
 
@@ -90,8 +90,8 @@ export class EtcdMember {
   #start(start: EtcdStart): void {
     if (this.#isClosed) return;
     const { host, folder, fail } = this.#parts;
-    this.#keeper = new EtcdKeeper(host, folder, start);
-    this.#running = this.#keeper.run((reason) => {
+    this.#supervisor = new EtcdSupervisor(host, folder, start);
+    this.#running = this.#supervisor.run((reason) => {
       if (reason === REMOVED) {
         fail(
           `This machine was replaced, and its data are out of date. To add it again, start it with an empty directory instead of ${folder.path}.`,
@@ -105,7 +105,7 @@ export class EtcdMember {
 
   /** Resolves when this machine votes in an etcd that has a leader. */
   async join(): Promise<void> {
-    if (this.#keeper === undefined) this.#start(await this.#admission());
+    if (this.#supervisor === undefined) this.#start(await this.#admission());
     const { host, folder } = this.#parts;
     const { own, machines } = folder.facts;
     const admin = this.#admin([own, ...othersOf(folder.facts)]);
@@ -228,13 +228,13 @@ export class EtcdMember {
       if (this.#isClosed) return;
       await host.sleep(POLL_MS);
     }
-    this.#keeper?.noteAlone();
+    this.#supervisor?.noteAlone();
     folder.change({ takeOver: "node", machines: [own], leaving: [] });
   }
 
   async #stop(): Promise<void> {
-    this.#keeper?.end();
-    this.#keeper = undefined;
+    this.#supervisor?.end();
+    this.#supervisor = undefined;
     await this.#running;
   }
 

@@ -8,9 +8,9 @@ import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
 import { Screen } from "../common/screen.ts";
 import { FolderError } from "../local_cluster/errors.ts";
 import type { LocalNode } from "../local_cluster/folder.ts";
-import { NodeKeeper } from "../local_cluster/keeper.ts";
+import { NodeSupervisor } from "../local_cluster/supervisor.ts";
 import { NodeClient, NodeError } from "../local_cluster/node_client.ts";
-import type { EtcdHost } from "./etcd_keeper.ts";
+import type { EtcdHost } from "./etcd_supervisor.ts";
 import { EtcdMember } from "./etcd_member.ts";
 import type { MachineFolder } from "./folder.ts";
 import { askOwn, joinShard, takeShard } from "./shard_member.ts";
@@ -45,7 +45,7 @@ export interface MachineParts {
 export class Machine {
   readonly #parts: MachineParts;
   readonly #node: LocalNode;
-  readonly #keeper: NodeKeeper;
+  readonly #supervisor: NodeSupervisor;
   readonly #etcd: EtcdMember | undefined;
   readonly #admin: AdminParts;
   /** The lines about obstacles since the machine was last ready. */
@@ -63,7 +63,7 @@ export class Machine {
     this.#parts = parts;
     this.#progressMs = clock.monotonicMs();
     [this.#node] = folder.cluster.nodes;
-    this.#keeper = new NodeKeeper(host, this.#node);
+    this.#supervisor = new NodeSupervisor(host, this.#node);
     const terminal = {
       columns: () => undefined,
       write: (line: string) => this.#sayOnce(line.trimEnd()),
@@ -93,7 +93,7 @@ export class Machine {
     try {
       await this.#etcd?.resume();
       this.#progressMs = this.#parts.host.clock.monotonicMs();
-      running = this.#keeper.run((reason) => {
+      running = this.#supervisor.run((reason) => {
         if (this.#hasAnswered) return false;
         this.#fail(`The node cannot start: ${reason}`);
         return true;
@@ -111,7 +111,7 @@ export class Machine {
   /** Ends the node, and then etcd; the second time, without saving the node's data. */
   end(): void {
     this.#isEnding = true;
-    this.#keeper.end();
+    this.#supervisor.end();
   }
 
   #fail(reason: string): void {

@@ -15,7 +15,7 @@ import {
   credentialsOf,
   SECRET_LENGTH_MIN,
 } from "./credentials.ts";
-import { endOrphan, requireEtcd } from "./etcd_keeper.ts";
+import { endOrphan, requireEtcd } from "./etcd_supervisor.ts";
 import { MachineFolder } from "./folder.ts";
 import { Machine } from "./machine.ts";
 import type { ServeOptions } from "./options.ts";

@@ -7,9 +7,9 @@ import { KEEPING } from "../cluster_admin/resharding.ts";
 import {
   ask,
   isReport,
+  type ProbeFailure,
   type Report,
   shardsOf,
-  type Silence,
 } from "../cluster_admin/survey.ts";
 import { type Address, addressText } from "../common/address.ts";
 import type { NodeLine } from "../common/node_lines.ts";
@@ -27,7 +27,7 @@ export function isServing({ lines, self }: Report): boolean {
 export function askOthers(
   { connections }: Pick<AdminParts, "connections">,
   facts: MachineFacts,
-): Promise<(Report | Silence)[]> {
+): Promise<(Report | ProbeFailure)[]> {
   return Promise.all(othersOf(facts).map((one) => ask(connections, one)));
 }
 
@@ -35,7 +35,7 @@ export function askOthers(
 export async function findRival(
   parts: Pick<AdminParts, "connections">,
   facts: MachineFacts,
-): Promise<Report | Silence | undefined> {
+): Promise<Report | ProbeFailure | undefined> {
   return (await askOthers(parts, facts)).find((answer) =>
     isReport(answer)
       ? isServing(answer)
@@ -43,12 +43,12 @@ export async function findRival(
   );
 }
 
-export function hasOtherSecret({ problem }: Silence): boolean {
+export function hasOtherSecret({ problem }: ProbeFailure): boolean {
   return /WRONGPASS|invalid username/.test(problem);
 }
 
 /** Why a node has given no report, in the terms of `serve`. */
-export function problemOf(answer: Silence): string {
+export function problemOf(answer: ProbeFailure): string {
   const { address, problem } = answer;
   return hasOtherSecret(answer)
     ? `${addressText(address)} has another secret`
@@ -90,7 +90,7 @@ export async function askOwn(
  * Rejects with {@linkcode AdminError} unless all other machines answer, and none knows a cluster.
  * A machine that has lost its disk cannot tell by itself that it is not new.
  */
-export function requireNew(others: readonly (Report | Silence)[]): void {
+export function requireNew(others: readonly (Report | ProbeFailure)[]): void {
   for (const answer of others) {
     if (!isReport(answer)) throw new AdminError(problemOf(answer));
     if (answer.lines.some(({ slots }) => slots.length > 0)) {

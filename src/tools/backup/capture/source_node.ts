@@ -192,7 +192,7 @@ export class SourceNode {
   async read({ id, offset, timeMs }: Position): Promise<Piece | string> {
     const reply = await this.#call("READ", id, offset, timeMs);
     if (reply instanceof Uint8Array) return byteStringOf(reply);
-    const [end, remainingBytes, stream, marks, slots, definitions] =
+    const [end, remainingBytes, stream, marks, slots, definitions = []] =
       reply as Replies;
     if (stream instanceof RespError || marks instanceof RespError) {
       throw new ServerError(`${this.server.name} is out of memory`);

@@ -7,7 +7,7 @@ import {
   clientBytesMax,
   type Command,
   PAYLOAD_BYTES_MIN,
-} from "../../common/cluster/intake.ts";
+} from "../../common/cluster/target_limits.ts";
 import { payloadKind, type SnapshotKey } from "../../follow/mod.ts";
 import { keyText } from "../words.ts";
 import { engineOf, overheadBytes } from "./inventory.ts";

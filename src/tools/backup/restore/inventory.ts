@@ -10,7 +10,7 @@ import {
 } from "../../../base/resp/replies.ts";
 import { Pipeline } from "../../common/pipeline.ts";
 import type { Info } from "../../common/server.ts";
-import type { Command } from "../../common/cluster/intake.ts";
+import type { Command } from "../../common/cluster/target_limits.ts";
 import { SERIES_TYPE, seriesLinksOf } from "../../follow/mod.ts";
 import { Refusal } from "../errors.ts";
 import type { BackupParts } from "../parts.ts";

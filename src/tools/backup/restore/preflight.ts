@@ -9,7 +9,7 @@ import {
   definitionsOf,
   inverseOf,
 } from "../../common/cluster/definitions.ts";
-import type { Command } from "../../common/cluster/intake.ts";
+import type { Command } from "../../common/cluster/target_limits.ts";
 import { writingCommands } from "../../follow/mod.ts";
 import { SKIP } from "../archive/plan.ts";
 import { Refusal } from "../errors.ts";
@@ -101,7 +101,7 @@ class Preflight {
         `The user may not write the key ${keyText(name)} on ${link.name}.`,
       );
     };
-    await visitKeys(this.#parts, this.#staged, target.intake, {
+    await visitKeys(this.#parts, this.#staged, target.limits, {
       label: "Checking the target",
       visit: (key, slot, isOwned) => {
         const node = target.cluster.map.owners[slot]!;
@@ -121,7 +121,7 @@ class Preflight {
   }
 
   async #checkMaster(server: Server, node: ClusterNode): Promise<void> {
-    const { intake, isReplacing, links } = this.#target;
+    const { limits, isReplacing, links } = this.#target;
     const demand = this.#demands.get(node)!;
     const link = links.get(node)!;
     const info = await server.info();
@@ -143,7 +143,7 @@ class Preflight {
       );
     }
     // A payload above a limit would end the connection.
-    const isProbed = !intake.takesChunks && exceeded.length === 0;
+    const isProbed = !limits.takesChunks && exceeded.length === 0;
     for (const [kind, [name, payload]] of isProbed ? demand.payloads : []) {
       // The value has expired, so it is decoded and not stored.
       const error = await link.errorOf([

@@ -2,7 +2,7 @@
 
 import { keySlot } from "../../../base/key_slot.ts";
 import { ServerError } from "../../common/server.ts";
-import type { Intake } from "../../common/cluster/intake.ts";
+import type { TargetLimits } from "../../common/cluster/target_limits.ts";
 import { RdbCodec, type SnapshotKey } from "../../follow/mod.ts";
 import { OWNED, SECONDARY } from "../archive/plan.ts";
 import { type BackupParts, checkInterrupt } from "../parts.ts";
@@ -31,7 +31,7 @@ export interface KeyVisitor {
 export async function visitKeys(
   parts: BackupParts,
   staged: readonly Part[],
-  intake: Intake,
+  limits: TargetLimits,
   visitor: KeyVisitor,
 ): Promise<number> {
   const { screen, platform: { clock, files, readProgramFile } } = parts;
@@ -50,7 +50,7 @@ export async function visitKeys(
   const buffer = new Uint8Array(READ_BYTES);
   let [doneBytes, expiredKeys, isExpired] = [0, 0, false];
   for (const { path, roles, role } of passes) {
-    const reader = await codec.openSnapshot(intake);
+    const reader = await codec.openSnapshot(limits);
     reader.onBlessed = (db, name) => {
       const slot = keySlot(name);
       if (roles[slot] === role) visitor.bless?.(db, name, slot);

@@ -11,9 +11,9 @@ import {
 } from "../../common/cluster/definitions.ts";
 import {
   type Command,
-  type Intake,
-  intakeOf,
-} from "../../common/cluster/intake.ts";
+  type TargetLimits,
+  targetLimitsOf,
+} from "../../common/cluster/target_limits.ts";
 import {
   blessingOf,
   type SnapshotKey,
@@ -96,7 +96,7 @@ export async function findTarget(
 /** Methods reject with `ServerError`. */
 export class Target {
   readonly cluster: Cluster;
-  readonly intake: Intake;
+  readonly limits: TargetLimits;
   /** Whether its data may be deleted. */
   readonly isReplacing: boolean;
   readonly links = new Map<ClusterNode, TargetLink>();
@@ -107,12 +107,12 @@ export class Target {
   private constructor(
     parts: BackupParts,
     cluster: Cluster,
-    intake: Intake,
+    limits: TargetLimits,
     isReplacing: boolean,
   ) {
     this.#parts = parts;
     this.cluster = cluster;
-    this.intake = intake;
+    this.limits = limits;
     this.isReplacing = isReplacing;
   }
 
@@ -126,7 +126,7 @@ export class Target {
     const target = new Target(
       parts,
       cluster,
-      await intakeOf(cluster),
+      await targetLimitsOf(cluster),
       isReplacing,
     );
     for (const node of cluster.map.masters) {
@@ -223,22 +223,22 @@ export class Target {
   /** Does all that follows the keys, until they are on disk; resolves to the problems. */
   async #complete(staged: readonly Part[]): Promise<string[]> {
     const { masters } = this.cluster.map;
-    const crew = this.cluster.crewOf(masters);
+    const group = this.cluster.groupOf(masters);
     const omissions: string[] = [];
     try {
       // Only the connection that has made the definitions can wait for their sync.
-      await crew.each(async (server, node) => {
+      await group.each(async (server, node) => {
         for (const { definitions } of node === masters[0] ? staged : []) {
           omissions.push(...await defineMissing(definitions, server));
         }
       });
-      await crew.each(async (server, node) => {
+      await group.each(async (server, node) => {
         await untilSettled(this.#parts, server);
         await makeDurable(this.#parts, server, this.links.get(node)!);
       });
       return omissions;
     } finally {
-      crew.close();
+      group.close();
     }
   }
 
@@ -249,7 +249,7 @@ export class Target {
   > {
     let sent = 0;
     let blessError: string | undefined;
-    const expired = await visitKeys(this.#parts, staged, this.intake, {
+    const expired = await visitKeys(this.#parts, staged, this.limits, {
       label: "Restoring keys",
       visit: (key, slot, isOwned) => {
         const link = this.links.get(this.cluster.map.owners[slot]!)!;

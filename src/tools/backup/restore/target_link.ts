@@ -8,7 +8,7 @@ import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
 import { addressText, type Endpoint } from "../../common/address.ts";
 import { Pipeline } from "../../common/pipeline.ts";
 import { authenticate, ServerError } from "../../common/server.ts";
-import type { Command } from "../../common/cluster/intake.ts";
+import type { Command } from "../../common/cluster/target_limits.ts";
 import type { BackupParts } from "../parts.ts";
 
 /** A flush of a large data set, or a stall of the LSM engine, can take minutes. */

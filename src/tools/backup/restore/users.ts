@@ -93,21 +93,21 @@ export async function restoreUsers(
       failures.set(server, error.message);
     }
   };
-  const crew = cluster.crewOf(cluster.nodes);
+  const group = cluster.groupOf(cluster.nodes);
   try {
     // A change on one node can reach all, so each connection logs in before the first.
-    await crew.each((server) => server.call("PING").catch(() => {}));
+    await group.each((server) => server.call("PING").catch(() => {}));
     for (
       const some of [users.filter((one) => !isOwn(one)), users.filter(isOwn)]
     ) {
       // Nodes that changed one user at the same time would contend for its entry.
-      await crew.each((server) => turn = turn.then(() => set(server, some)));
+      await group.each((server) => turn = turn.then(() => set(server, some)));
     }
-    await crew.each((server) =>
+    await group.each((server) =>
       server.call("ACL", "SAVE").catch(() => isSaved = false)
     );
   } finally {
-    crew.close();
+    group.close();
   }
   const omissions = [...failures.values()].map((text) =>
     `The ACL users of one node: ${text}`

@@ -142,8 +142,8 @@ export class Cluster {
   }
 
   /** Nodes that are to do something together, by connections of their own. */
-  crewOf(nodes: readonly ClusterNode[]): Crew {
-    return new Crew(
+  groupOf(nodes: readonly ClusterNode[]): NodeGroup {
+    return new NodeGroup(
       nodes.map((node) => [
         node,
         new Server(this.endpointOf(node), this.#connect),
@@ -151,16 +151,16 @@ export class Cluster {
     );
   }
 
-  /** Has nodes do something together, once. See {@linkcode Crew.each}. */
+  /** Has nodes do something together, once. See {@linkcode NodeGroup.each}. */
   async tell<Answer>(
     nodes: readonly ClusterNode[],
     order: (server: Server, node: ClusterNode) => Promise<Answer>,
   ): Promise<ReadonlyMap<ClusterNode, Answer>> {
-    const crew = this.crewOf(nodes);
+    const group = this.groupOf(nodes);
     try {
-      return await crew.each(order);
+      return await group.each(order);
     } finally {
-      crew.close();
+      group.close();
     }
   }
 
@@ -170,7 +170,7 @@ export class Cluster {
 }
 
 /** Several nodes, each with a connection to it. */
-export class Crew {
+export class NodeGroup {
   readonly #members: readonly (readonly [ClusterNode, Server])[];
 
   constructor(members: readonly (readonly [ClusterNode, Server])[]) {

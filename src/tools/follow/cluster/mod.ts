@@ -10,7 +10,7 @@ import { count } from "../../common/words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
 import type { Finding } from "../finding.ts";
-import { cutoverProblem, tellFindings } from "../findings.ts";
+import { cutoverProblem, printFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import { isWaived, type MovingOptions, type Risk } from "../options.ts";
 import { EXIT, type MovingParts } from "../parts.ts";
@@ -27,11 +27,11 @@ import {
   databasesOf,
 } from "./facts.ts";
 import { unfence } from "./fence.ts";
-import { ClusterFigures } from "./figures.ts";
+import { ClusterMetrics } from "./metrics.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
-import { ClusterProgress, type ShardFigures } from "./progress.ts";
+import { ClusterProgress, type ShardMetrics } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";
-import { intakeOf } from "../../common/cluster/intake.ts";
+import { targetLimitsOf } from "../../common/cluster/target_limits.ts";
 import { switchClusters } from "./switch.ts";
 import { compareIndexes } from "../indexes.ts";
 
@@ -100,7 +100,7 @@ class ClusterMove {
     const to = this.#to;
     const problems = checkMaps(await from.refresh(), await to.refresh());
     if (problems.length > 0) {
-      return tellFindings(screen, problems, this.#options)!;
+      return printFindings(screen, problems, this.#options)!;
     }
     const oldFacts = await clusterFactsOf(from, [
       ...OLD_COMMANDS,
@@ -123,7 +123,7 @@ class ClusterMove {
         : [],
       ...datatypeNotes(oldFacts.info, newFacts.info),
     ];
-    const exitCode = tellFindings(screen, findings, this.#options);
+    const exitCode = printFindings(screen, findings, this.#options);
     if (exitCode !== undefined || onlyChecks) return exitCode ?? EXIT.done;
     if (needsModuleFormat(oldFacts, newFacts)) {
       await from.tell(from.nodes, useModuleFormat);
@@ -147,7 +147,7 @@ class ClusterMove {
       return EXIT.checkFailed;
     }
     const findings = checkClusterCutover(oldFacts, newFacts, this.#options);
-    const exitCode = tellFindings(screen, findings, this.#options);
+    const exitCode = printFindings(screen, findings, this.#options);
     if (exitCode !== undefined) return exitCode;
     screen.line(
       "Another aikv-follow process is already replicating to this cluster; asking it to perform the cutover.",
@@ -171,7 +171,7 @@ class ClusterMove {
     const copy = await ClusterCopy.start({
       clock,
       codec: await RdbCodec.start(this.#parts.readCore()),
-      intake: await intakeOf(this.#to),
+      limits: await targetLimitsOf(this.#to),
       open,
       from: this.#from,
       to: this.#to,
@@ -205,7 +205,7 @@ class ClusterMove {
   async #watch(copy: ClusterCopy): Promise<number> {
     const { clock, sleep, isInterrupted, screen } = this.#parts;
     const { isSwitching, endsInSync, holdMs } = this.#options;
-    const figures = new ClusterFigures(this.#from, copy.shards, clock);
+    const metrics = new ClusterMetrics(this.#from, copy.shards, clock);
     const progress = new ClusterProgress();
     let wasInSync = false;
     const shown = new Set<string>();
@@ -215,19 +215,19 @@ class ClusterMove {
         if (!shown.has(text)) screen.line(`Warning: ${text}`);
         shown.add(text);
       }
-      const shards = await figures.ask();
+      const shards = await metrics.ask();
       const isSettled = this.#from.map.movingSlots === 0 &&
         this.#to.map.movingSlots === 0;
-      const standing = progress.add(clock.monotonicMs(), shards, isSettled);
-      screen.status(standing.phase, standing.lines.join("\n"));
+      const status = progress.add(clock.monotonicMs(), shards, isSettled);
+      screen.status(status.phase, status.lines.join("\n"));
       const order = this.#orders[0];
-      if (order !== undefined && standing.isInSync) {
+      if (order !== undefined && status.isInSync) {
         this.#orders.shift();
         const exitCode = await this.#obey(copy, order);
         if (exitCode === EXIT.done) return exitCode;
         continue;
       }
-      if (!standing.isInSync || wasInSync) continue;
+      if (!status.isInSync || wasInSync) continue;
       wasInSync = true;
       const text = inSyncText(shards);
       if (isSwitching) {
@@ -378,7 +378,7 @@ function failureOf(promise: Promise<void>): Promise<never> {
   return new Promise((_, reject) => promise.catch(reject));
 }
 
-function inSyncText(shards: readonly ShardFigures[]): string {
+function inSyncText(shards: readonly ShardMetrics[]): string {
   const keys = shards.reduce((sum, shard) => sum + shard.keys, 0);
   return `In sync: the new cluster has all ${count(keys, "key")}.`;
 }

@@ -2,8 +2,8 @@
 
 import { count, duration, megabytes } from "../../common/words.ts";
 
-/** Figures of a shard of the source and its follower at one time. */
-export interface ShardFigures {
+/** Metrics of a shard of the source and its follower at one time. */
+export interface ShardMetrics {
   /** Address of its master. */
   readonly name: string;
   readonly keys: number;
@@ -21,7 +21,7 @@ export interface ShardFigures {
 }
 
 /** Where things stand. */
-export interface ClusterStanding {
+export interface ClusterSyncStatus {
   readonly phase: "copying" | "following";
   /** One line for all, and one a shard. */
   readonly lines: readonly string[];
@@ -50,13 +50,13 @@ export class ClusterProgress {
   #samples: Sample[] = [];
   #samplesInSync = 0;
 
-  /** Takes the figures of all shards at a time; `isSettled`: no slots are on the move. */
+  /** Takes the metrics of all shards at a time; `isSettled`: no slots are on the move. */
   add(
     nowMs: number,
-    shards: readonly ShardFigures[],
+    shards: readonly ShardMetrics[],
     isSettled: boolean,
-  ): ClusterStanding {
-    const sum = (value: (shard: ShardFigures) => number) =>
+  ): ClusterSyncStatus {
+    const sum = (value: (shard: ShardMetrics) => number) =>
       shards.reduce((total, shard) => total + value(shard), 0);
     this.#samples.push({
       nowMs,
@@ -93,7 +93,7 @@ export class ClusterProgress {
   }
 
   /** Age of the latest moment of which the target has all of a shard. */
-  #lagMs(nowMs: number, shard: ShardFigures): number {
+  #lagMs(nowMs: number, shard: ShardMetrics): number {
     if (lagBytesOf(shard) === 0) return 0;
     const had = this.#samples.findLast(({ offsets }) =>
       (offsets.get(shard.name) ?? Infinity) <= shard.confirmedOffset
@@ -137,7 +137,7 @@ export class ClusterProgress {
   }
 }
 
-function lagBytesOf({ streamOffset, confirmedOffset }: ShardFigures): number {
+function lagBytesOf({ streamOffset, confirmedOffset }: ShardMetrics): number {
   return Math.max(0, streamOffset - confirmedOffset);
 }
 
@@ -145,7 +145,7 @@ function behind(lagBytes: number, lagMs: number): string {
   return `${count(lagBytes, "byte")} (${(lagMs / 1000).toFixed(1)} s) behind`;
 }
 
-function shardText(shard: ShardFigures, lagMs: number): string {
+function shardText(shard: ShardMetrics, lagMs: number): string {
   const { name, keys, doneKeys, isCopied, problem } = shard;
   if (problem !== undefined) return `  ${name}: ${problem}`;
   return isCopied

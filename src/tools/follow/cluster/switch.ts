@@ -16,7 +16,7 @@ import { isOnDisk } from "../../common/disk.ts";
 import { type Info, type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { type Cutover, SwitchError } from "../switch.ts";
-import type { Cluster, Crew } from "../../common/cluster/cluster.ts";
+import type { Cluster, NodeGroup } from "../../common/cluster/cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import { sumOf } from "./facts.ts";
@@ -35,8 +35,8 @@ const MARGIN_MS = 1000;
 
 /** The nodes that take part, and what they told before. */
 interface Participants {
-  readonly masters: Crew;
-  readonly targets: Crew;
+  readonly masters: NodeGroup;
+  readonly targets: NodeGroup;
   /** Settings of the old masters. */
   readonly settings: ReadonlyMap<ClusterNode, ReadonlyMap<string, string>>;
 }
@@ -51,8 +51,8 @@ export async function switchClusters(
   holdMs: number,
 ): Promise<number> {
   const { from, to } = cutover;
-  const masters = from.crewOf(from.map.masters);
-  const targets = to.crewOf(to.map.masters);
+  const masters = from.groupOf(from.map.masters);
+  const targets = to.groupOf(to.map.masters);
   try {
     // All connections are there before anybody has to wait.
     const settings = await masters.each((server) => server.settings());
@@ -179,7 +179,7 @@ function lastingKeys(info: Info): number {
 }
 
 /** The old masters take writes. */
-async function restore(masters: Crew): Promise<void> {
+async function restore(masters: NodeGroup): Promise<void> {
   try {
     await masters.each(async (server) => {
       await unfence(server);

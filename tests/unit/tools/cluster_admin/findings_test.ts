@@ -1,5 +1,5 @@
 import { strict as assert } from "node:assert";
-import { Census } from "../../../../src/tools/cluster_admin/discovery.ts";
+import { ClusterView } from "../../../../src/tools/cluster_admin/discovery.ts";
 import { diagnose } from "../../../../src/tools/cluster_admin/findings.ts";
 import type { Report } from "../../../../src/tools/cluster_admin/survey.ts";
 import { Info } from "../../../../src/tools/common/server.ts";
@@ -40,7 +40,7 @@ function findingsOf(
     } satisfies Report;
   });
   const byId = new Map(lines.map(({ id }, index) => [id, answers[index]]));
-  return diagnose(new Census(lines, byId))
+  return diagnose(new ClusterView(lines, byId))
     .map(({ level, text }) => `${level}: ${text}`).join("\n");
 }
 

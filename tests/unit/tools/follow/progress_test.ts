@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import {
   Progress,
-  type Standing,
+  type SyncStatus,
 } from "../../../../src/tools/follow/progress.ts";
 import { Info } from "../../../../src/tools/common/server.ts";
 
@@ -92,17 +92,17 @@ Deno.test("the phases before the data are told apart", () => {
 
 Deno.test("the lag in seconds is the age of what the new server has", () => {
   const progress = new Progress();
-  let standing: Standing | undefined = undefined;
+  let status: SyncStatus | undefined = undefined;
   for (let second = 0; second <= 10; second++) {
-    standing = progress.add(
+    status = progress.add(
       second * 1000,
       infoOf({ master_repl_offset: second * 100 }),
       infoOf({ ...following, slave_repl_offset: Math.min(second, 4) * 100 }),
     );
   }
-  assert.equal(standing!.lagBytes, 600);
-  assert.match(standing!.text, /600 bytes \(6\.0 s\) behind/);
-  assert.equal(standing!.isInSync, false);
+  assert.equal(status!.lagBytes, 600);
+  assert.match(status!.text, /600 bytes \(6\.0 s\) behind/);
+  assert.equal(status!.isInSync, false);
 });
 
 Deno.test("in sync is only what has been close for a while", () => {

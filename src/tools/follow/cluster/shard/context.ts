@@ -5,7 +5,7 @@ import type { RdbForm } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
 import type { Definition } from "../../../common/cluster/definitions.ts";
 import type { RdbCodec } from "../snapshot/codec.ts";
-import type { Intake } from "../../../common/cluster/intake.ts";
+import type { TargetLimits } from "../../../common/cluster/target_limits.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";
 import type { Risk } from "../../options.ts";
 import type { Target } from "../target/target.ts";
@@ -16,7 +16,7 @@ import type { Writes } from "./writes.ts";
 /** The facts about both clusters, and the means to copy from one to the other. */
 export interface CopySettings {
   readonly codec: RdbCodec;
-  readonly intake: Intake;
+  readonly limits: TargetLimits;
   /** Whether source and target read what AiKv alone has. */
   readonly isAikv: boolean;
   /** The form in which an AiKv is asked for data that go to another kind of server. */

@@ -8,7 +8,7 @@ import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
 import { Info } from "../../../common/server.ts";
 import { brokenRuleText } from "../compactions.ts";
-import { restoreCommands } from "../../../common/cluster/intake.ts";
+import { restoreCommands } from "../../../common/cluster/target_limits.ts";
 import { isSeries, linkingCommands } from "../source/series_links.ts";
 import type { SourceReader } from "../source/source_reader.ts";
 import type { TargetNode } from "../target/target_node.ts";
@@ -167,7 +167,7 @@ export class Copier {
     offset: number,
     isFinal: boolean,
   ): boolean {
-    const { writes, times, doubts, codec, intake, isAikv } = this.#context;
+    const { writes, times, doubts, codec, limits, isAikv } = this.#context;
     const name = nameOf(key.id);
     const expiryMs = Number(lineOf(expiry));
     const leftMs = expiryMs < 0 ? Infinity : expiryMs - times.targetMs();
@@ -178,7 +178,7 @@ export class Copier {
       writes.copy(
         key,
         offset,
-        restoreCommands(intake, name, readable, Math.max(0, expiryMs)),
+        restoreCommands(limits, name, readable, Math.max(0, expiryMs)),
       );
     } else {
       doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));

@@ -167,7 +167,7 @@ export class ShardFollower {
     const beginning = await stream.begin(endpoint, this.#context, wanted);
     // Between the restart below and loading, the shard would seem to be copied.
     const reader = beginning.snapshot &&
-      await this.#context.codec.openSnapshot(this.#context.intake);
+      await this.#context.codec.openSnapshot(this.#context.limits);
     this.problem = undefined;
     const { position, isContinued, snapshot } = beginning;
     this.#dispatcher.reconnect(isContinued);
@@ -384,7 +384,7 @@ export class ShardFollower {
     this.#disconnect();
   }
 
-  // ------------------------------------------------------------------ figures
+  // ------------------------------------------------------------------ metrics
 
   /** The target has answered the stream up to here. */
   get confirmedOffset(): number {

@@ -1,7 +1,7 @@
 /** The core, as far as copying a cluster needs it: it reads RDB and holds no keys. */
 
 import { Core } from "../../../../core/mod.ts";
-import type { Intake } from "../../../common/cluster/intake.ts";
+import type { TargetLimits } from "../../../common/cluster/target_limits.ts";
 import { SnapshotReader } from "./snapshot_reader.ts";
 
 /** No key is hashed, so the seed need not be random. */
@@ -27,9 +27,9 @@ export class RdbCodec {
    * A reader for one snapshot. It has a core of its own, so that several shards can be
    * read at once, and its memory is collected with it.
    */
-  async openSnapshot(intake?: Intake): Promise<SnapshotReader> {
+  async openSnapshot(limits?: TargetLimits): Promise<SnapshotReader> {
     const core = await Core.start(this.#module, 1, SEED);
-    return new SnapshotReader(core, intake);
+    return new SnapshotReader(core, limits);
   }
 
   /** The payload with a string in place of a JSON document, or as it is. */

@@ -33,9 +33,9 @@ import { streamCommandsOf } from "../source/stream_command.ts";
 import {
   chunkCommands,
   type Command,
-  DEFAULT_INTAKE,
-  type Intake,
-} from "../../../common/cluster/intake.ts";
+  DEFAULT_TARGET_LIMITS,
+  type TargetLimits,
+} from "../../../common/cluster/target_limits.ts";
 
 const OPCODE_MODULE_AUX = 247;
 const WINDOW_BYTES_MIN = 1024 * 1024;
@@ -74,7 +74,7 @@ export interface SnapshotKey {
  */
 export class SnapshotReader {
   readonly #core: Core;
-  readonly #intake: Intake;
+  readonly #limits: TargetLimits;
   /** A block in the core: a margin, consumed bytes, unread bytes, and free space. */
   #window = 0;
   #windowBytes = 0;
@@ -96,9 +96,9 @@ export class SnapshotReader {
   onBlessed: (db: number, name: Uint8Array) => void = () => {};
 
   /** @param core a core that is used for this snapshot and nothing else */
-  constructor(core: Core, intake: Intake = DEFAULT_INTAKE) {
+  constructor(core: Core, limits: TargetLimits = DEFAULT_TARGET_LIMITS) {
     this.#core = core;
-    this.#intake = intake;
+    this.#limits = limits;
     // A piece of a sorted set in a listpack would lose the sign of a score of -0.
     core.x.zsetLimits(0, 0);
   }
@@ -120,8 +120,8 @@ export class SnapshotReader {
       const result = x.extractNext(
         this.#window + this.#start,
         this.#end - this.#start,
-        this.#intake.wholeBytesMax,
-        this.#intake.takesRelay ? 1 : 0,
+        this.#limits.wholeBytesMax,
+        this.#limits.takesRelay ? 1 : 0,
       );
       if (result === EXTRACT_MORE) break;
       if (result === EXTRACT_BAD) throw this.#problem();
@@ -199,7 +199,7 @@ export class SnapshotReader {
         result === EXTRACT_LAST_PIECE,
       );
     }
-    const { takesChunks, payloadBytesMax } = this.#intake;
+    const { takesChunks, payloadBytesMax } = this.#limits;
     const held = this.#held;
     const isLast = result === EXTRACT_PAYLOAD;
     const bytes = this.#payloadBytes + data.length;

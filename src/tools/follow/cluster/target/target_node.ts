@@ -35,8 +35,8 @@ import { type Order, orderOf, ORDERS } from "../orders.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
 import {
   type Command,
-  DEFAULT_INTAKE,
-} from "../../../common/cluster/intake.ts";
+  DEFAULT_TARGET_LIMITS,
+} from "../../../common/cluster/target_limits.ts";
 
 /**
  * Classes of events: E by their names, x expired keys, h hashes and so expired fields,
@@ -209,7 +209,7 @@ export class TargetNode {
       0,
     );
     this.#isDecoding ||= command[0] === "RESTORE-CHUNKS" ||
-      bytes > DEFAULT_INTAKE.wholeBytesMax;
+      bytes > DEFAULT_TARGET_LIMITS.wholeBytesMax;
     if (bytes <= this.#argumentBytesMax || pipeline === undefined) return;
     this.#noteBefore(ARGUMENT_SETTING, String(this.#argumentBytesMax));
     this.#noteBefore(QUERY_SETTING, String(this.#queryBytesMax));

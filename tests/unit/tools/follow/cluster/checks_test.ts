@@ -40,7 +40,7 @@ function mapOf(...lines: readonly string[]): ClusterMap {
   return new ClusterMap([{ host: "h", text: lines.join("\n") }]);
 }
 
-Deno.test("figures of a cluster are those of its masters together", () => {
+Deno.test("metrics of a cluster are those of its masters together", () => {
   const info = sumOf([
     new Info(`${REDIS}\r\nused_memory:5\r\ndb0:keys=10,expires=1,avg_ttl=0`),
     new Info(`${REDIS}\r\nused_memory:7\r\ndb0:keys=20,expires=2,avg_ttl=0`),

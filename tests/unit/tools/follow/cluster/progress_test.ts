@@ -1,12 +1,12 @@
 import { strict as assert } from "node:assert";
 import {
   ClusterProgress,
-  type ShardFigures,
+  type ShardMetrics,
 } from "../../../../../src/tools/follow/cluster/progress.ts";
 
 const MEGABYTE = 2 ** 20;
 
-function shard(name: string, more: Partial<ShardFigures> = {}): ShardFigures {
+function shard(name: string, more: Partial<ShardMetrics> = {}): ShardMetrics {
   return {
     name,
     keys: 1000,
@@ -58,7 +58,7 @@ Deno.test("a lag is as old as the latest moment of which the target has all", ()
 Deno.test("it is safe to switch when all shards have been close for a while", () => {
   const progress = new ClusterProgress();
   let nowMs = 0;
-  const isInSync = (more: Partial<ShardFigures>, isSettled = true) => {
+  const isInSync = (more: Partial<ShardMetrics>, isSettled = true) => {
     const shards = [shard("a"), shard("b", more)];
     return progress.add(nowMs += 500, shards, isSettled).isInSync;
   };

@@ -9,7 +9,7 @@ import type { Cluster } from "./cluster.ts";
 export type Command = readonly (string | Uint8Array)[];
 
 /** The limits that all masters of a target share. */
-export interface Intake {
+export interface TargetLimits {
   /** A longer collection is sent as commands that add its elements, if its type allows. */
   readonly wholeBytesMax: number;
   /** A longer payload is sent in chunks, if the target takes them. */
@@ -21,7 +21,7 @@ export interface Intake {
 }
 
 /** That of a Redis with default settings. */
-export const DEFAULT_INTAKE: Intake = {
+export const DEFAULT_TARGET_LIMITS: TargetLimits = {
   wholeBytesMax: 16 * 1024 * 1024,
   payloadBytesMax: 512 * 1024 * 1024,
   takesChunks: false,
@@ -50,8 +50,8 @@ function isRelayTarget(server: Server): Promise<boolean> {
 }
 
 /** Asks the masters. Rejects with `ServerError`. */
-export async function intakeOf(cluster: Cluster): Promise<Intake> {
-  let { payloadBytesMax } = DEFAULT_INTAKE;
+export async function targetLimitsOf(cluster: Cluster): Promise<TargetLimits> {
+  let { payloadBytesMax } = DEFAULT_TARGET_LIMITS;
   let [takesChunks, takesRelay] = [true, true];
   await cluster.tell(cluster.map.masters, async (server) => {
     const settings = await server.settings();
@@ -71,7 +71,7 @@ export async function intakeOf(cluster: Cluster): Promise<Intake> {
   });
   return {
     wholeBytesMax: Math.min(
-      DEFAULT_INTAKE.wholeBytesMax,
+      DEFAULT_TARGET_LIMITS.wholeBytesMax,
       Math.floor(payloadBytesMax / 2),
     ),
     payloadBytesMax,
@@ -100,7 +100,7 @@ export function chunkCommands(
 
 /** The commands that replace a key with the value of a payload. 0 is no expiry time. */
 export function restoreCommands(
-  { takesChunks, payloadBytesMax }: Intake,
+  { takesChunks, payloadBytesMax }: TargetLimits,
   name: Uint8Array | string,
   payload: Uint8Array,
   expiryMs: number,

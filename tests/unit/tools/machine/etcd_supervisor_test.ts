@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import {
-  EtcdKeeper,
+  EtcdSupervisor,
   requireEtcd,
-} from "../../../../src/tools/machine/etcd_keeper.ts";
+} from "../../../../src/tools/machine/etcd_supervisor.ts";
 import { MachineFolder } from "../../../../src/tools/machine/folder.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "../local_cluster/_support.ts";
@@ -22,9 +22,12 @@ async function signalsUntil(last) {
   const folder = new MachineFolder(new MemoryFiles(), "/c");
   folder.facts = { own: OWN, machines: [OWN], leaving: [] };
   const host = { clock, programs, sleep: clock.sleep, log: () => {} };
-  const keeper = new EtcdKeeper(host, folder, { members: [OWN], state: "new" });
-  const running = keeper.run(() => false);
-  keeper.end();
+  const supervisor = new EtcdSupervisor(host, folder, {
+    members: [OWN],
+    state: "new",
+  });
+  const running = supervisor.run(() => false);
+  supervisor.end();
   await Promise.all([running, clock.sleep(0)]);
   return signals;
 }

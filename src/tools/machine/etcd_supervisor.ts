@@ -9,7 +9,7 @@ import type {
 import { type Address, addressText } from "../common/address.ts";
 import { FolderError } from "../local_cluster/errors.ts";
 import type { Host } from "../local_cluster/host.ts";
-import { Keeper } from "../local_cluster/keeper.ts";
+import { Supervisor } from "../local_cluster/supervisor.ts";
 import { etcdUrl, PORT_OFFSETS } from "./addresses.ts";
 import type { MachineFolder } from "./folder.ts";
 
@@ -28,7 +28,7 @@ export interface EtcdStart {
   readonly state: "new" | "existing" | "alone";
 }
 
-/** Dependencies of {@linkcode EtcdKeeper}. */
+/** Dependencies of {@linkcode EtcdSupervisor}. */
 export interface EtcdHost extends Host {
   readonly etcdPath: string;
 }
@@ -57,7 +57,7 @@ export async function requireEtcd(
 }
 
 /** Runs etcd with mutual TLS for clients and peers, and restarts it however it ends. */
-export class EtcdKeeper extends Keeper {
+export class EtcdSupervisor extends Supervisor {
   readonly #host: EtcdHost;
   readonly #folder: MachineFolder;
   readonly #own: Address;

@@ -16,7 +16,7 @@ const STEADY_MS = 60_000;
 const LOG_BYTES = 4096;
 
 /** Supervises one process. */
-export abstract class Keeper {
+export abstract class Supervisor {
   readonly #host: Host;
   readonly #name: string;
   #program: RunningProgram | undefined = undefined;
@@ -85,7 +85,7 @@ export abstract class Keeper {
 }
 
 /** Supervises the process of one node. */
-export class NodeKeeper extends Keeper {
+export class NodeSupervisor extends Supervisor {
   readonly node: LocalNode;
   readonly #host: Host;
 

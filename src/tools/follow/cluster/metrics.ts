@@ -1,17 +1,17 @@
-/** Figures of all shards of the source, as their masters and their followers have them. */
+/** Metrics of all shards of the source, as their masters and their followers have them. */
 
 import type { Clock } from "../../../base/interfaces.ts";
 import type { Info } from "../../common/server.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
-import type { ShardFigures } from "./progress.ts";
+import type { ShardMetrics } from "./progress.ts";
 import type { Shards } from "./shards.ts";
 
 /** A master may be busy for so long before it is said not to answer. */
 const SILENCE_MS_MAX = 5000;
 
 /** Polls the source's masters, and keeps the last answer of one that is silent. */
-export class ClusterFigures {
+export class ClusterMetrics {
   readonly #cluster: Cluster;
   readonly #shards: Shards;
   readonly #clock: Clock;
@@ -25,17 +25,17 @@ export class ClusterFigures {
   }
 
   /** Asks all masters first, so that a follower never seems to be ahead. */
-  async ask(): Promise<ShardFigures[]> {
+  async ask(): Promise<ShardMetrics[]> {
     const { masters } = this.#cluster.map;
     await this.#cluster.ask(masters, async (server, { id }) => {
       const info = await server.info();
       // It may be too late for this time, but not for the next.
       this.#infos.set(id, { info, atMs: this.#clock.monotonicMs() });
     });
-    return masters.map((master) => this.#figuresOf(master));
+    return masters.map((master) => this.#metricsOf(master));
   }
 
-  #figuresOf(master: ClusterNode): ShardFigures {
+  #metricsOf(master: ClusterNode): ShardMetrics {
     const answer = this.#infos.get(master.id);
     const follower = this.#shards.followerOf(master);
     const { owners } = this.#cluster.map;

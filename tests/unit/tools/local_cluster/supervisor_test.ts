@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { NodeKeeper } from "../../../../src/tools/local_cluster/keeper.ts";
+import { NodeSupervisor } from "../../../../src/tools/local_cluster/supervisor.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
 import type { NodeSettings } from "../../../../src/tools/local_cluster/configuration.ts";
@@ -11,14 +11,14 @@ const NODE = {
   settings: { logfile: "server.log" } as NodeSettings,
 };
 
-function makeKeeper(
+function makeSupervisor(
   programs: FakePrograms,
   sleep?: (durationMs: number) => Promise<void>,
 ) {
   const clock = new FakeClock();
   const files = new MemoryFiles();
   const lines: string[] = [];
-  const keeper = new NodeKeeper({
+  const supervisor = new NodeSupervisor({
     files,
     clock,
     programs,
@@ -26,7 +26,7 @@ function makeKeeper(
     sleep: sleep ?? clock.sleep,
     log: (line) => void lines.push(line),
   }, NODE);
-  return { keeper, clock, files, lines };
+  return { supervisor, clock, files, lines };
 }
 
 Deno.test("a node that dies is started again after pauses that grow, and shrink when it has run for long", async () => {
@@ -37,8 +37,8 @@ Deno.test("a node that dies is started again after pauses that grow, and shrink 
     clock.timeMs += lifeMs;
     program.finish({ code: 137, signal: "SIGKILL" });
   });
-  const { keeper, clock, lines } = makeKeeper(programs);
-  await keeper.run(() => true);
+  const { supervisor, clock, lines } = makeSupervisor(programs);
+  await supervisor.run(() => true);
   assert.deepEqual(clock.pausesMs, [100, 200, 400, 100, 200]);
   assert.equal(
     lines[1],
@@ -53,8 +53,8 @@ Deno.test("pauses have an end", async () => {
   const programs = new FakePrograms((program) =>
     program.finish({ code: program.id > 12 ? 0 : 70 })
   );
-  const { keeper, clock } = makeKeeper(programs);
-  await keeper.run(() => true);
+  const { supervisor, clock } = makeSupervisor(programs);
+  await supervisor.run(() => true);
   assert.equal(Math.max(...clock.pausesMs), 30_000);
 });
 
@@ -62,7 +62,7 @@ Deno.test("a node that cannot start for a reason outside is given up if that is 
   const programs = new FakePrograms((program) =>
     program.finish({ code: 1, errorText: program.id === 1 ? "\nno\n" : "" })
   );
-  const { keeper, files, lines } = makeKeeper(programs);
+  const { supervisor, files, lines } = makeSupervisor(programs);
   const log = files.open("/c/node1/server.log", { mode: "append" });
   log.write(new TextEncoder().encode(
     [
@@ -73,7 +73,7 @@ Deno.test("a node that cannot start for a reason outside is given up if that is 
     ].join("\n"),
   ));
   const reasons: string[] = [];
-  await keeper.run((reason) => reasons.push(reason) === 3);
+  await supervisor.run((reason) => reasons.push(reason) === 3);
   assert.deepEqual(reasons, [
     "no",
     "Failed listening on port 1, aborting.",
@@ -84,23 +84,23 @@ Deno.test("a node that cannot start for a reason outside is given up if that is 
 
 Deno.test("a node is told to end in an orderly way, then at once, and is not started again", async () => {
   const programs = new FakePrograms();
-  const { keeper } = makeKeeper(programs);
-  const run = keeper.run(() => true);
-  keeper.end();
-  keeper.end();
+  const { supervisor } = makeSupervisor(programs);
+  const run = supervisor.run(() => true);
+  supervisor.end();
+  supervisor.end();
   await run;
   assert.deepEqual(programs.started.map(({ signals }) => signals), [
     ["SIGTERM", "SIGINT"],
   ]);
-  assert.equal(keeper.isRunning, false);
+  assert.equal(supervisor.isRunning, false);
 });
 
 Deno.test("a pause ends with the cluster", async () => {
   const programs = new FakePrograms((program) => program.finish({ code: 70 }));
-  const { keeper } = makeKeeper(programs, () => {
-    setTimeout(() => keeper.end());
+  const { supervisor } = makeSupervisor(programs, () => {
+    setTimeout(() => supervisor.end());
     return new Promise(() => {});
   });
-  await keeper.run(() => true);
+  await supervisor.run(() => true);
   assert.equal(programs.started.length, 1);
 });
