@@ -8,14 +8,12 @@ import type { Info } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
 import { type Found, loss, risk } from "./finding.ts";
-import { aikvHas, modulesOf } from "./modules.ts";
+import { modulesOf } from "./modules.ts";
 
 interface Datatype {
   readonly name: string;
   /** Whether a server other than AiKv is sent such data. */
   isHeldBy(info: Info): boolean;
-  /** Whether an AiKv has it; absent if all releases do. */
-  isHeldByAikv?(info: Info): boolean;
   /** How much of it a server has, in words; undefined if it has none. */
   amountOf(info: Info): string | undefined;
   /** The remedy if a server without it cannot follow at all; else it follows without. */
@@ -61,7 +59,6 @@ function newerType(type: TypeTraits): Datatype[] {
     isHeldBy: (info) =>
       isFormAtLeast(formOf(info), oldestServer.form) &&
       (module === undefined || modulesOf(info).includes(module.name)),
-    isHeldByAikv: (info) => aikvHas(info, type),
     amountOf: (info) => counted(info.number(oldestServer.infoField), ...nouns),
     remedy: `Use ${
       serverFor(type)
@@ -110,9 +107,7 @@ const DATATYPES: readonly Datatype[] = [
 ];
 
 function lackedBy(info: Info): readonly Datatype[] {
-  return DATATYPES.filter((type) =>
-    info.isAikv ? type.isHeldByAikv?.(info) === false : !type.isHeldBy(info)
-  );
+  return info.isAikv ? [] : DATATYPES.filter((type) => !type.isHeldBy(info));
 }
 
 function namesOf(types: readonly Datatype[]): string {

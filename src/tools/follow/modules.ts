@@ -21,7 +21,7 @@ export function checkModules(
   types: readonly TypeTraits[],
 ): Found {
   const missing = modulesOf(from).flatMap((name) => {
-    if (to.isAikv) return lackedByAikv(name, from, to, types) ?? [];
+    if (to.isAikv) return lackedByAikv(name, from, types) ?? [];
     return modulesOf(to).includes(name) ? [] : name;
   });
   return missing.length === 0 ? [] : risk(
@@ -36,7 +36,6 @@ export function checkModules(
 function lackedByAikv(
   name: string,
   from: Info,
-  to: Info,
   types: readonly TypeTraits[],
 ): string | undefined {
   const builtIn = types.filter(({ module }) =>
@@ -47,18 +46,10 @@ function lackedByAikv(
   // Valkey may have a module of the same name that saves values in another format.
   if (from.isValkey && module.valkeyName === undefined) return name;
   const lacked = module.typeNames.filter((typeName) =>
-    !builtIn.some((type) => type.name === typeName && aikvHas(to, type))
+    !builtIn.some((type) => type.name === typeName)
   );
   if (lacked.length === 0) return undefined;
   return lacked.length === module.typeNames.length
     ? name
     : `${name} (the types ${lacked.join(", ")})`;
-}
-
-/** Whether an AiKv, which may be older than this tool, has a type: it shows in `INFO datatypes`. */
-export function aikvHas(
-  info: Info,
-  { oldestServer }: TypeTraits,
-): boolean {
-  return oldestServer === undefined || info.get(oldestServer.infoField) !== "";
 }

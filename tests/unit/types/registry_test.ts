@@ -145,22 +145,21 @@ Deno.test("an undeclared group or category, or one category too many, is refused
 });
 
 Deno.test("aikv-follow warns of the types of a module that the new AiKv lacks", () => {
-  const warning = (from: string, to: string, types: DataType[]): string =>
+  const warning = (from: string, types: DataType[]): string =>
     checkModules(
       new Info(`${from}\r\nmodule:name=sk,ver=1`),
-      new Info(`aikv_version:9.0.0\r\n${to}`),
+      new Info("aikv_version:9.0.0"),
       types,
     ).map(({ text }) => /lacks: (.*)\. Replication/.exec(text)![1]).join();
   const [redis, valkey] = ["redis_version:8.8.0", "valkey_version:9.1.0"];
   const both = [SKETCH, { ...SKETCH, name: "Sketch-02" }];
-  assert.equal(warning(redis, "sketches:0", []), "sk");
+  assert.equal(warning(redis, []), "sk");
   assert.equal(
-    warning(redis, "sketches:0", [SKETCH]),
+    warning(redis, [SKETCH]),
     "sk (the types Sketch-02)",
   );
-  assert.equal(warning(redis, "sketches:0", both), "");
-  assert.equal(warning(redis, "", both), "sk", "an older AiKv");
-  assert.equal(warning(valkey, "sketches:0", both), "sk", "another format");
+  assert.equal(warning(redis, both), "");
+  assert.equal(warning(valkey, both), "sk", "another format");
 });
 
 Deno.test("the remark on a bundled module says that it is built in", () => {

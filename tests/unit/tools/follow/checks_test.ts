@@ -147,7 +147,9 @@ Deno.test("modules whose data AiKv lacks are a risk, those that it has are not",
       `module:name=${name},ver=1,api=1`
     ),
   };
-  assertFound(found(modules, {}), /^risk: .*lacks: bf\./);
+  assert.deepEqual(found(modules, {}), []);
+  const info = [...modules.info, "module:name=graph,ver=1,api=1"];
+  assertFound(found({ info }, {}), /^risk: .*lacks: graph\./);
 });
 
 Deno.test("commands that a server refuses are named with its reasons", () => {
@@ -181,7 +183,7 @@ Deno.test("documents stay documents in a Redis with RedisJSON, and only it may g
   assertFound(found(aikv("aikv"), module, "", back), /^note: .*set to json-/);
   assert.deepEqual(found(aikv("redisjson"), module, "", back), []);
   assertFound(found(aikv("redisjson"), {}, "", back), /^stop: .*RedisJSON/);
-  // A release without the option.
+  // A server that refuses CONFIG GET.
   const older = { info: ["json_documents:2"] };
   assertFound(found(older, module, "", back), /^loss: 2 JSON documents/);
 });
