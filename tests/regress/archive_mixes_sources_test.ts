@@ -161,7 +161,7 @@ siteTest(
     for (
       const next of [
         await site.world.start("next", SETTINGS),
-        ...await startCluster(site.world, 1),
+        ...await startCluster(site.world, 1, SETTINGS),
       ]
     ) {
       await site.finish(
