@@ -297,15 +297,17 @@ Deno.test("CLUSTER MEET says that a node speaks only a newer bus protocol", asyn
   });
 });
 
-Deno.test("any published text is read as formats, and none in common is beyond the own", () => {
+Deno.test("any published text is read as formats, and none in common is beyond the own", async () => {
   const part = fc.constantFrom("record", "bus", "=", ",", "0", "7", "-", "x");
   const texts = fc.array(part).map((parts) => parts.join(""));
-  fc.assert(fc.property(fc.oneof(texts, fc.string(), fc.json()), (text) => {
-    const formats = parseFormats(text);
-    assert.deepEqual(parseFormats(formatsText(formats)), formats);
-    for (const [name, version] of Object.entries(commonFormats([text]))) {
-      assert(version >= 0 && version <= parseFormats(OWN)[name]);
-    }
-    assert.equal(newerFormatOf("record", text), undefined);
-  }));
+  await fc.assert(
+    fc.property(fc.oneof(texts, fc.string(), fc.json()), (text) => {
+      const formats = parseFormats(text);
+      assert.deepEqual(parseFormats(formatsText(formats)), formats);
+      for (const [name, version] of Object.entries(commonFormats([text]))) {
+        assert(version >= 0 && version <= parseFormats(OWN)[name]);
+      }
+      assert.equal(newerFormatOf("record", text), undefined);
+    }),
+  );
 });
