@@ -245,6 +245,8 @@ export interface Stream {
    * and that `close` would soon give up. If so, `done` is called when that is over.
    */
   mustDrain?(done: () => void): boolean;
+  /** Called when the commands of this stream may have run out or begun to wait, possibly within a turn. */
+  readonly onPause?: () => void;
   close(): void;
   /** A number for `fd=`: it is not the real descriptor. */
   readonly descriptor: number;

@@ -8,13 +8,16 @@ import type { OptionTexts } from "./settings.ts";
 
 /** What happens to a member's connections, besides replies. */
 export interface SessionEvents {
-  /** Bytes for a `client` that are no reply, valid during the call. No more come until a result resolves. */
-  onPush(connection: number, bytes: Uint8Array): Promise<void> | undefined;
+  /** A promise while the member is far behind, and no more output is to be taken. */
+  whenRoom(): Promise<void> | undefined;
+  /** Bytes for a `client` that are no reply, valid during the call. */
+  onPush(connection: number, bytes: Uint8Array): void;
   /** Only within `checkpoint`. */
   onState(connection: number, change: StateChange): void;
   /** The server has closed it. */
   onClosed(connection: number): void;
-  onBlocked(): void;
+  /** A call may have blocked, or the session may have settled, without a reply. */
+  onPause(): void;
 }
 
 /** The connections of one member. Unless that is local, their replies do not wait for the log. */
@@ -27,7 +30,7 @@ export interface Session {
   restore(connection: number, state: ConnectionState): void;
   /** Runs nothing before `delay` resolves. */
   request(call: Call, delay?: Promise<void>): void;
-  /** Reports changed states and blocked calls. False, and nothing, if replies are yet to come. */
+  /** Reports changed states and blocked calls. False, and nothing, if a state awaits replies. */
   checkpoint(): boolean;
   /** Ordinary clients begin no further command. */
   stop(): void;

@@ -72,10 +72,10 @@ export interface Call {
   mayWrite?: boolean;
   isSecret?: boolean;
   /**
-   * Takes a reply in RESP, which is valid during the call. No more come until a result resolves.
+   * Takes a reply in RESP, which is valid during the call.
    * @param count the commands of a `client` that these bytes answer
    */
-  onReply(reply: Uint8Array, count?: number): Promise<void> | void;
+  onReply(reply: Uint8Array, count?: number): void;
   onFailure(error: Failure): void;
   onResumption?(resumption: Resumption): void;
 }

@@ -9,6 +9,8 @@ import type { Event, Progress } from "./messages.ts";
 
 /** Longer replies are not logged, so a kill leaves their calls in doubt. */
 const RECORD_BYTES_MAX = 64 * 1024;
+/** With more bytes waiting, the session takes no more output from the server. */
+const HELD_BYTES_MAX = 1024 * 1024;
 
 /** The reply gate of the server. */
 export interface Gate {
@@ -22,8 +24,9 @@ export interface Gate {
 
 interface Sealed {
   progress: Progress;
-  /** Infinite if it must not be logged. */
   readonly bytes: number;
+  /** It must not be logged. */
+  readonly isSecret: boolean;
   isReleased: boolean;
 }
 
@@ -32,6 +35,10 @@ export class Outbox {
   readonly #send: (progress: Progress) => void;
   #events: Event[] = [];
   #bytes = 0;
+  #isSecret = false;
+  /** The bytes of those events, and of the unsent messages. */
+  #heldBytes = 0;
+  #room: PromiseWithResolvers<void> | undefined = undefined;
   #mayHaveWritten = false;
   /** That of the gate, at the first of the events. */
   #discardCount = 0;
@@ -55,12 +62,20 @@ export class Outbox {
     return this.#isRecordDue || !this.#wasComplete;
   }
 
+  /** A promise while much waits here. */
+  whenRoom(): Promise<void> | undefined {
+    if (this.#heldBytes <= HELD_BYTES_MAX) return undefined;
+    return (this.#room ??= Promise.withResolvers()).promise;
+  }
+
   add(event: Event, call?: Pick<Call, "mayWrite" | "isSecret">): void {
     if (this.#events.push(event) === 1) {
       this.#discardCount = this.#gate.discardCount;
     }
-    if ("bytes" in event) this.#bytes += event.bytes.length;
-    if (call?.isSecret) this.#bytes = Infinity;
+    const bytes = "bytes" in event ? event.bytes.length : 0;
+    this.#bytes += bytes;
+    this.#heldBytes += bytes;
+    if (call?.isSecret) this.#isSecret = true;
     if (call?.mayWrite) this.#mayHaveWritten = true;
   }
 
@@ -69,9 +84,15 @@ export class Outbox {
     if (this.#events.length === 0) return;
     const [sequence, events] = [++this.#sequence, this.#events];
     const progress: Progress = { kind: "progress", sequence, events };
-    const sealed = { progress, bytes: this.#bytes, isReleased: false };
+    const sealed = {
+      progress,
+      bytes: this.#bytes,
+      isSecret: this.#isSecret,
+      isReleased: false,
+    };
     this.#isRecordDue ||= this.#mayHaveWritten;
-    [this.#events, this.#bytes, this.#mayHaveWritten] = [[], 0, false];
+    [this.#events, this.#bytes] = [[], 0];
+    this.#isSecret = this.#mayHaveWritten = false;
     this.#unsent.push(sealed);
     if (this.#discardCount !== this.#gate.discardCount) {
       return this.#discard(sealed);
@@ -85,7 +106,13 @@ export class Outbox {
   #release(sealed: Sealed): void {
     const unsent = this.#unsent;
     sealed.isReleased = true;
-    while (unsent.first?.isReleased) this.#send(unsent.shift().progress);
+    while (unsent.first?.isReleased) {
+      const { bytes, progress } = unsent.shift();
+      this.#heldBytes -= bytes;
+      this.#send(progress);
+    }
+    this.#room?.resolve();
+    this.#room = undefined;
   }
 
   #discard(sealed: Sealed): void {
@@ -113,7 +140,8 @@ export class Outbox {
     }
     const unsent = [...this.#unsent];
     const bytes = unsent.reduce((sum, one) => sum + one.bytes, 0);
-    const logged = bytes <= RECORD_BYTES_MAX ? unsent : [];
+    const isSecret = unsent.some((one) => one.isSecret);
+    const logged = bytes <= RECORD_BYTES_MAX && !isSecret ? unsent : [];
     this.#isRecordDue = false;
     this.#wasComplete = isSealed;
     return {

@@ -66,9 +66,6 @@ interface Attachment {
   cancelEnd: (() => void) | undefined;
 }
 
-/** Between two looks whether the calls of a member that is closing are answered. */
-const LOOK_MS = 1;
-
 export class Owner {
   /** The records that earlier owners have logged. */
   readonly journal: JournalReader = new JournalReader();
@@ -186,20 +183,19 @@ export class Owner {
       presence,
       lastSession,
       session: backend.openSession(peer.kind === "local", {
-        onPush: (of, bytes) => {
-          note({ kind: "push", of, bytes: bytes.slice() });
-          return peer.whenRoom();
-        },
+        whenRoom: () => attachment.outbox.whenRoom() ?? peer.whenRoom(),
+        onPush: (of, bytes) => note({ kind: "push", of, bytes: bytes.slice() }),
         onState: (of, change) => {
           attachment.outbox.add({ kind: "state", of, change });
           if (isSubscribed(change)) this.#noteSubscriber(attachment);
         },
         onClosed: (of) => note({ kind: "closed", of }),
-        onBlocked: () => this.#sealSoon(attachment),
+        onPause: () => this.#sealSoon(attachment),
       }),
       // After a fatal error, the server may still confirm what it has failed to write.
       outbox: new Outbox(backend, (progress) => {
         if (this.#phase !== "ended") peer.send(progress);
+        if (attachment.cancelEnd) this.#sealSoon(attachment);
       }),
       isSubscriber: false,
       isSealDue: false,
@@ -280,7 +276,6 @@ export class Owner {
       onReply: (reply, count = 1) => {
         const bytes = reply.slice();
         this.#note(attachment, { kind: "reply", of, bytes, count }, call);
-        return peer.whenRoom();
       },
       onFailure: (error) => {
         const event = { kind: "failure", of, error: wordsOf(error) } as const;
@@ -302,8 +297,15 @@ export class Owner {
     attachment.isSealDue = true;
     this.#parts.defer(() => {
       attachment.isSealDue = false;
-      const isLive = this.#phase !== "ended";
-      if (isLive && this.#attachments.has(attachment.peer)) seal(attachment);
+      const { peer, session, outbox, cancelEnd } = attachment;
+      if (
+        this.#phase === "ended" || this.#attachments.get(peer) !== attachment
+      ) return;
+      if (
+        seal(attachment) && cancelEnd && session.isSettled && outbox.isEmpty
+      ) {
+        this.#detach(attachment, { kind: "closed" });
+      }
     });
   }
 
@@ -346,21 +348,16 @@ export class Owner {
 
   /** A member calls `close()`. */
   #takeEnd(attachment: Attachment, of: number): void {
-    const { peer, session, outbox } = attachment;
-    if (peer.kind !== "other") {
+    if (attachment.peer.kind !== "other") {
       return this.#backend!.close((error) =>
         this.#note(attachment, { kind: "failure", of, error })
       );
     }
-    const look = (leftMs: number): void => {
-      const isDone = session.isSettled && seal(attachment) && outbox.isEmpty;
-      if (isDone || leftMs <= 0) this.#detach(attachment, { kind: "closed" });
-      else {
-        attachment.cancelEnd = this.#parts
-          .setTimer(() => look(leftMs - LOOK_MS), LOOK_MS);
-      }
-    };
-    look(this.#backend!.closeTimeoutMs);
+    attachment.cancelEnd ??= this.#parts.setTimer(
+      () => this.#detach(attachment, { kind: "closed" }),
+      this.#backend!.closeTimeoutMs,
+    );
+    this.#sealSoon(attachment);
   }
 
   /** The stream of a member has ended. */
@@ -450,7 +447,7 @@ export class Owner {
   }
 }
 
-/** False if some replies are yet to come, without which the session's states would be ahead. */
+/** False if some replies are yet to come, without which a state of the session is unknown. */
 function seal({ session, outbox }: Attachment): boolean {
   const isConsistent = session.checkpoint();
   if (isConsistent) outbox.seal();

@@ -84,7 +84,8 @@ function library(replaces: Transport["replaces"]): Transport {
       const server = node.server!;
       const host = {
         server: () => server,
-        connect: () => new OwnConnection(server, () => new Error("lost"), true),
+        connect: (membership) =>
+          new OwnConnection(server, () => new Error("lost"), membership),
       };
       const session = new ServerSession(host, true, { onClosed() {} });
       using _ = { [Symbol.dispose]: () => session.close() };

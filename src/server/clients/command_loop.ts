@@ -58,6 +58,7 @@ export class CommandLoop implements InputTaker {
   readonly #parser: number;
   /** Its stream hands over bytes in rounds, together with those of other clients. */
   readonly #isInRounds: boolean;
+  readonly #onPause: Stream["onPause"];
   #isInTurn = false;
   /** Its last turn was too long, and the rest of its query follows the events that were waiting. */
   #isYielding = false;
@@ -82,6 +83,7 @@ export class CommandLoop implements InputTaker {
     this.#sender = sender;
     this.#core = core;
     this.#isInRounds = connection.stream.receive !== undefined;
+    this.#onPause = connection.stream.onPause;
     this.#input = new Input(connection.stream, this, parts.afterWaitingEvents);
     this.#query = new QueryBuffer(core, connection.client.id);
     this.#query.admittedBytes = LONG_BUFFER_BYTES;
@@ -339,6 +341,7 @@ export class CommandLoop implements InputTaker {
     if (this.#sender.isStalled) this.#sender.resumeSoon();
     parts.clientEviction.afterTurn(client);
     parts.scheduler.assist();
+    this.#onPause?.();
   }
 
   /** After a turn: keeps the unread bytes, and gives back the room of a long query that has run. */
@@ -441,6 +444,7 @@ export class CommandLoop implements InputTaker {
 
   /** Goes on with what was held up (pause, stall, block). */
   resume(): void {
+    this.#onPause?.();
     if (this.#client.isClosed || this.#isHeldUp() || this.#isInTurn) return;
     if (this.#query.isReady || this.#postponed !== undefined) {
       this.#execute(false);
@@ -450,6 +454,7 @@ export class CommandLoop implements InputTaker {
 
   /** `resume` after the current turn, unless there is nothing to go on with. */
   resumeSoon(): void {
+    this.#onPause?.();
     const isIdle = this.#query.length === 0 && this.#postponed === undefined &&
       this.#input.isReading;
     if (!isIdle) defer(() => this.resume());

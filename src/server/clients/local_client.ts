@@ -14,6 +14,7 @@ import {
 import { ReplyScanner } from "../../base/resp/replies.ts";
 import type { Client } from "../../framework/client.ts";
 import type { Server } from "../server.ts";
+import type { Connection } from "./connection.ts";
 import { defer } from "../../base/defer.ts";
 
 export type Commands = readonly (readonly Part[])[];
@@ -50,9 +51,12 @@ export class LocalClient {
   isClosed = false;
   /** Called after `onLost` of all requests. */
   onClose: () => void = () => {};
-  /** Takes all output in place of the requests, as `Request.onReply` takes a reply. */
-  onOutput: ((bytes: Uint8Array) => Promise<void> | undefined) | undefined =
-    undefined;
+  /** See `Stream.onPause`. */
+  onPause: () => void = () => {};
+  /** Takes all output in place of the requests. The bytes are valid during the call. */
+  onOutput: ((bytes: Uint8Array) => void) | undefined = undefined;
+  /** Asked before output is taken. Until a result resolves, that stays in the core's memory. */
+  whenRoom: () => Promise<void> | undefined = () => undefined;
   readonly #server: Server;
   readonly #requests = new Queue<Request>();
   readonly #scanner = new ReplyScanner();
@@ -68,6 +72,8 @@ export class LocalClient {
   #done: ((count: number) => void) | undefined = undefined;
   #sentBytes = 0;
   #isPosting = false;
+  /** A part of the block that is being sent waits for room. */
+  #isHolding = false;
 
   constructor(server: Server, isOwner: boolean, peer: Peer = LOOPBACK) {
     this.#server = server;
@@ -86,9 +92,11 @@ export class LocalClient {
       read: () => Promise.resolve(0),
       write: async (bytes) => {
         if (this.onOutput === undefined) this.lastWords = bytes.slice();
-        else await this.onOutput(bytes);
+        else this.onOutput(bytes);
+        await this.whenRoom();
         return bytes.length;
       },
+      onPause: () => this.onPause(),
       close: () => this.#end(),
     };
     this.client = server.clients.accept(stream, isOwner);
@@ -101,6 +109,26 @@ export class LocalClient {
   /** Whether the server has yet to take some commands. */
   get hasInput(): boolean {
     return !this.#input.isEmpty;
+  }
+
+  get #connection(): Connection | undefined {
+    return this.client && this.#server.clients.connections.get(this.client.id);
+  }
+
+  /** Whether all that its commands have replied so far has been taken. */
+  get hasReplied(): boolean {
+    const connection = this.#connection;
+    return !connection ||
+      !this.#isHolding && !connection.isInTurn && !connection.hasUnsentReplies;
+  }
+
+  /** Takes back the bytes of `send` whose commands have not begun, and returns their count. */
+  withdraw(): number {
+    const connection = this.#connection;
+    if (connection === undefined || connection.isInTurn) return 0;
+    let bytes = connection.dropQuery();
+    while (!this.#input.isEmpty) bytes += this.#input.shift().length;
+    return bytes;
   }
 
   /** Runs commands now if the server can, or after `delay` and those before them. */
@@ -173,7 +201,9 @@ export class LocalClient {
   }
 
   #take(bytes: Uint8Array, done: (count: number) => void): void {
-    let room = this.onOutput?.(bytes);
+    let room = this.whenRoom();
+    if (room !== undefined) return this.#hold(room, done, 0);
+    this.onOutput?.(bytes);
     let start = this.onOutput === undefined ? 0 : bytes.length;
     while (start < bytes.length && !this.isClosed) {
       const end = this.#scanner.scan(bytes, start);
@@ -189,15 +219,26 @@ export class LocalClient {
         this.#pieces = [];
       }
       room = this.#answer(reply);
-      // The server sends the rest again.
-      if (room !== undefined) return void room.then(() => done(end));
+      if (end < bytes.length) room ??= this.whenRoom();
+      if (room !== undefined) return this.#hold(room, done, end);
       start = end;
     }
-    const count = bytes.length;
-    if (room !== undefined) return void room.then(() => done(count));
     this.#done = done;
-    this.#sentBytes = count;
+    this.#sentBytes = bytes.length;
     if (!this.#isPosting) defer(this.#acknowledge);
+  }
+
+  /** When there is room, the server sends the bytes behind `takenBytes` again. */
+  #hold(
+    room: Promise<void>,
+    done: (count: number) => void,
+    takenBytes: number,
+  ): void {
+    this.#isHolding = true;
+    room.then(() => {
+      this.#isHolding = false;
+      done(takenBytes);
+    });
   }
 
   #answer(reply: Uint8Array): Promise<void> | undefined {

@@ -5,7 +5,6 @@ import { Queue } from "../../base/queue.ts";
 import { commandsOf } from "../../base/resp/commands.ts";
 import { frameOf } from "../../base/resp/encoder.ts";
 import type { Client } from "../../framework/client.ts";
-import type { LocalClient } from "../../server/clients/local_client.ts";
 import type { Server } from "../../server/server.ts";
 import {
   type Call,
@@ -13,10 +12,10 @@ import {
   replyCountOf,
   type Resumption,
 } from "../calls.ts";
-import type { ConnectionState, StateChange } from "../connection_state.ts";
+import type { ConnectionState } from "../connection_state.ts";
 import type { Failure } from "../errors.ts";
 import { connectOwner, logIn, userNameOf } from "./access.ts";
-import { StateCapture } from "./capture.ts";
+import { MemberConnection, type Membership } from "./member_connection.ts";
 import { SECRETS } from "./repeating.ts";
 
 /** @param mayHaveRun the server has dropped a command that it had got */
@@ -24,56 +23,58 @@ export type LossError = (mayHaveRun: boolean) => Failure;
 
 const CHANGED = frameOf([]);
 
-/** Whether a client has been sent all that its commands have replied so far. */
-export function hasReplied({ clients }: Server, client: Client): boolean {
-  const connection = clients.connections.get(client.id);
-  return !connection || !connection.isInTurn && !connection.hasUnsentReplies;
-}
-
-/** A client with all rights, whose commands run in order. */
-export class OwnConnection {
+/** A client with all rights, whose commands run in order and have one reply each. */
+export class OwnConnection extends MemberConnection {
   readonly client: Client;
   /** Called once, within the server's turn, when all calls are answered or lost. */
-  onIdle: (() => void) | undefined = undefined;
-  /** Called when the server has closed it. */
-  onLost: () => void = () => {};
+  #onIdle: (() => void) | undefined = undefined;
   /** The next owner is to restore it. If not, it serves one call, which is sent again. */
   hasState = true;
   readonly #server: Server;
-  readonly #local: LocalClient;
   readonly #lossError: LossError;
-  readonly #capture: StateCapture;
   /** The calls that have not ended. */
   readonly #calls = new Queue<Call>();
   #onClose: () => void = () => {};
-  #isClosing = false;
   #isLastSecret = false;
+  #onPause: (() => void) | undefined = undefined;
+  /** A command that has not been covered by a checkpoint may change its state. */
+  #mayChangeState = false;
+  /** The reply of such a command has been taken, so the others must follow, room or not. */
+  #mustDrain = false;
 
-  constructor(server: Server, lossError: LossError, isGated: boolean) {
+  constructor(server: Server, lossError: LossError, membership: Membership) {
+    super(server, connectOwner(server), membership, false);
+    const { isLocal, events } = membership;
     this.#server = server;
-    this.#local = connectOwner(server);
     this.#lossError = lossError;
-    this.#capture = new StateCapture(server, false);
-    this.client = this.#local.client!;
-    this.client.isGated = isGated;
-    this.#local.onClose = () => {
-      this.#onClose();
-      if (!this.#isClosing) this.onLost();
+    this.client = this.local.client!;
+    this.local.onPause = () => {
+      this.#onPause?.();
+      this.#onPause = undefined;
+      if (!isLocal) events.onPause();
     };
+    if (!isLocal) {
+      this.local.whenRoom = () =>
+        this.#mustDrain ? undefined : events.whenRoom();
+    }
+  }
+
+  protected onClose(): void {
+    this.#onClose();
   }
 
   resemble({ db, user }: Client): void {
     const { client } = this;
-    this.#capture.isStale ||= db !== client.db || user !== client.user;
+    this.capture.isStale ||= db !== client.db || user !== client.user;
     [client.db, client.user] = [db, user];
   }
 
   get isClosed(): boolean {
-    return this.#local.isClosed;
+    return this.local.isClosed;
   }
 
   get isIdle(): boolean {
-    return this.#local.isIdle;
+    return this.local.isIdle;
   }
 
   /** Those of the commands that MULTI has queued. Calls that have not run may add secrets. */
@@ -100,7 +101,7 @@ export class OwnConnection {
       // The deadline would also hold for a later command of the same turn.
       if (commands.length === 1) client.waitsUntilMs = resumption.untilMs;
     }
-    this.#capture.isStale ||= changesState || client.inMulti;
+    this.#mayChangeState ||= changesState || client.inMulti;
     calls.push(call);
     this.#isLastSecret = call.isSecret === true;
     const request = {
@@ -108,17 +109,17 @@ export class OwnConnection {
       onReply: (reply: Uint8Array) => {
         if (request.repliesLeft === 0) calls.shift();
         if (resumption !== undefined) client.waitsUntilMs = undefined;
-        const room = call.onReply(reply);
+        this.#mustDrain ||= this.#mayChangeState;
+        call.onReply(reply);
         this.#checkIdle();
-        return room;
       },
       onLost: () => {
         calls.shift();
-        call.onFailure(this.#lossError(isSent && !this.#isClosing));
+        call.onFailure(this.#lossError(isSent && !this.isClosing));
         this.#checkIdle();
       },
     };
-    this.#local.post(commands, request, delay);
+    this.local.post(commands, request, delay);
   }
 
   /**
@@ -133,9 +134,9 @@ export class OwnConnection {
     };
     if (this.isClosed || listener.isClosed) return fail();
     this.#onClose = fail;
-    listener.onLost = () => this.client.port.close();
+    listener.#onClose = () => this.drop();
     listener.client.protocol = 3;
-    listener.#local.onOutput = () => call.onReply(CHANGED) ?? undefined;
+    listener.local.onOutput = () => call.onReply(CHANGED);
     const options = {
       redirect: listener.client.id,
       isBroadcast: false,
@@ -154,21 +155,21 @@ export class OwnConnection {
   }
 
   #checkIdle(): void {
-    const { onIdle } = this;
+    const onIdle = this.#onIdle;
     if (onIdle === undefined || !this.isIdle) return;
-    this.onIdle = undefined;
+    this.#onIdle = undefined;
     onIdle();
   }
 
   /** Resolves when all that has been sent so far is answered, or lost. */
   answered(): Promise<void> {
     if (this.isIdle) return Promise.resolve();
-    return new Promise((resolve) => this.onIdle = resolve);
+    return new Promise((resolve) => this.#onIdle = resolve);
   }
 
-  close(): void {
-    this.#isClosing = true;
-    this.#local.close();
+  /** Resolves when its commands may have blocked. */
+  paused(): Promise<void> {
+    return new Promise((resolve) => this.#onPause = resolve);
   }
 
   // ----------------------------------------------------------------- handover
@@ -177,38 +178,39 @@ export class OwnConnection {
     return this.isIdle || this.isBlocked || this.#calls.first?.verb === "feed";
   }
 
-  get hasReplied(): boolean {
-    return hasReplied(this.#server, this.client);
-  }
-
-  /** Whether every command that has run has its reply. */
   get isAnswered(): boolean {
-    return this.hasReplied && this.client.wait?.state !== "working";
+    return this.local.hasReplied && this.client.wait?.state !== "working";
   }
 
   get resumption(): Resumption {
     return { db: this.client.db, user: userNameOf(this.client) };
   }
 
-  checkpoint(onState: (change: StateChange) => void): void {
-    const [{ client }, capture, call] = [
-      this,
-      this.#capture,
-      this.#calls.first,
-    ];
-    if (capture.isStale && this.hasState) {
-      onState(capture.take(client, call?.verb !== "transaction"));
+  prepareCheckpoint(): boolean {
+    return this.membership.isLocal || !this.#mustDrain || this.local.hasReplied;
+  }
+
+  checkpoint(): void {
+    const { capture, client, membership: { number, isLocal, events } } = this;
+    const [call, { hasReplied }] = [this.#calls.first, this.local];
+    if (isLocal || this.#mayChangeState && !hasReplied) return;
+    if ((capture.isStale || this.#mayChangeState) && this.hasState) {
+      events.onState(
+        number,
+        capture.take(client, call?.verb !== "transaction"),
+      );
     }
+    capture.isStale = this.#mustDrain = false;
     // The commands that have not run yet may change it again.
-    capture.isStale &&= !this.isIdle;
-    const resumption = this.isBlocked ? capture.takeWait(client) : undefined;
+    this.#mayChangeState &&= !this.isIdle;
+    if (!hasReplied || !this.isBlocked) return;
+    const resumption = capture.takeWait(client);
     if (resumption !== undefined) call?.onResumption?.(resumption);
   }
 
-  /** False if this server lacks its database. */
   restore(state: ConnectionState): boolean {
-    if (this.#capture.restore(this.client, state) === undefined) return false;
-    const commands = this.#capture.restoreQueue(this.client);
+    if (this.capture.restore(this.client, state) === undefined) return false;
+    const commands = this.capture.restoreQueue(this.client);
     if (commands.length === 0) return true;
     const ignore = (): void => {};
     const call = { verb: "commands", connection: 0 } as const;
@@ -221,7 +223,7 @@ export class OwnConnection {
     return true;
   }
 
-  /** The same for the connection of one call. */
+  /** `restore` for the connection of one call. */
   resume({ db, user }: Resumption): boolean {
     if (db >= this.#server.config.values.databases) return false;
     this.client.db = db;

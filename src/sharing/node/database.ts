@@ -21,6 +21,7 @@ import type { OptionTexts } from "../settings.ts";
 import { stopServer } from "./access.ts";
 import { type LossError, OwnConnection } from "./connection.ts";
 import { Durability } from "./durability.ts";
+import type { Membership } from "./member_connection.ts";
 import { type Host, ServerSession } from "./session.ts";
 import {
   discardBequest,
@@ -106,8 +107,8 @@ export class Database implements Backend, Host {
     return new ServerSession(this, isLocal, events);
   }
 
-  connect(isGated: boolean): OwnConnection {
-    const own = new OwnConnection(this.server(), this.#lossError, isGated);
+  connect(membership: Membership): OwnConnection {
+    const own = new OwnConnection(this.server(), this.#lossError, membership);
     this.#ownClients.add(own.client);
     return own;
   }

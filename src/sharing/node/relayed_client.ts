@@ -4,8 +4,10 @@
  * output up to the moment when a group has run is the reply of all its commands.
  */
 
+import { assert } from "../../base/assert.ts";
 import { concatenated, fromBytes, trimAscii } from "../../base/byte_string.ts";
 import { defer } from "../../base/defer.ts";
+import { OUTPUT_STALL_BYTES } from "../../base/limits.ts";
 import { CommandParser, LENIENT } from "../../base/resp/commands.ts";
 import { ARRAY, frameOf, LF, type Part } from "../../base/resp/encoder.ts";
 import type { Client } from "../../framework/client.ts";
@@ -13,19 +15,15 @@ import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { entryOf, kindOfEntry } from "../../server/clients/call_kinds.ts";
 import { LocalClient } from "../../server/clients/local_client.ts";
 import type { Server } from "../../server/server.ts";
-import type { SessionEvents } from "../backend.ts";
 import type { Call } from "../calls.ts";
 import type { ConnectionState } from "../connection_state.ts";
 import { closed } from "../errors.ts";
 import { errorReplyOf } from "../relay.ts";
-import { StateCapture } from "./capture.ts";
-import { hasReplied } from "./connection.ts";
+import { MemberConnection, type Membership } from "./member_connection.ts";
 import { mayRepeat, noteCommand, notRepeated } from "./repeating.ts";
 
-/** Bounds the output that is gathered. Commands that MULTI queues do not count. */
+/** Bounds the commands that a kill can leave in doubt. Those that MULTI queues do not count. */
 const GROUP_COMMANDS_MAX = 128;
-/** Between two looks at a client that has turned its replies off. */
-const LOOK_MS = 5;
 /** The name of an inline command, and of its subcommand, are within so many bytes. */
 const HEAD_BYTES = 256;
 const NO_BYTES = new Uint8Array();
@@ -47,7 +45,8 @@ function headOf(bytes: Uint8Array): Part[] | undefined {
 /** Commands that the server has got. */
 interface Group {
   /** 0 for those that restore a state. */
-  readonly count: number;
+  count: number;
+  readonly commands: readonly Uint8Array[];
   /** They restore the queue of a transaction, which comes last. */
   readonly isQueue?: boolean;
   /** Takes the place of their output. */
@@ -56,56 +55,53 @@ interface Group {
   readonly isLast?: boolean;
 }
 
-export class RelayedClient {
+export class RelayedClient extends MemberConnection {
   readonly #server: Server;
-  readonly #number: number;
-  readonly #events: SessionEvents;
-  readonly #local: LocalClient;
-  readonly #capture: StateCapture;
   #call: Call | undefined = undefined;
   /** The commands of that call that have their replies. */
   #answeredCount = 0;
   #group: Group | undefined = undefined;
   #output: Uint8Array[] = [];
+  #outputBytes = 0;
+  /** The commands that the client had run before that group. */
+  #processedCount = 0;
+  #isCheckDue = false;
+  /** The last group may have changed its state, which must be reported before the next one runs. */
+  #isReportDue = false;
   #isStopped = false;
   #isRestoring = false;
   /** The current call is within MULTI, or may have begun one. */
   #mayQueue = false;
 
-  constructor(
-    server: Server,
-    number: number,
-    events: SessionEvents,
-    options: { readonly isGated: boolean; readonly state?: ConnectionState },
-  ) {
-    const { isGated, state } = options;
+  /** @param isRestored `maxclients` has admitted it before */
+  constructor(server: Server, membership: Membership, isRestored: boolean) {
+    super(server, new LocalClient(server, isRestored), membership, true);
+    const { local } = this;
+    const { number, events } = membership;
     this.#server = server;
-    this.#number = number;
-    this.#events = events;
-    this.#capture = new StateCapture(server, true);
-    this.#capture.isStale = true;
-    // `maxclients` has admitted a restored client before.
-    const local = this.#local = new LocalClient(server, state !== undefined);
+    this.capture.isStale = true;
+    local.whenRoom = events.whenRoom;
     local.onOutput = (bytes) => this.#take(bytes);
-    local.onClose = () => this.#end();
+    local.onPause = () => this.#checkSoon();
     if (local.lastWords !== undefined) events.onPush(number, local.lastWords);
-    if (local.client === undefined) return;
-    local.client.isGated = isGated;
-    if (state === undefined) return;
-    const commands = this.#capture.restore(local.client, state);
-    if (commands === undefined) local.close();
-    else this.#begin({ count: 0 }, commands);
+  }
+
+  restore(state: ConnectionState): boolean {
+    const { client } = this.local;
+    if (client === undefined) return true;
+    const commands = this.capture.restore(client, state);
+    if (commands !== undefined) this.#begin({ count: 0, commands });
+    return commands !== undefined;
   }
 
   get #client(): Client | undefined {
-    return this.#local.isClosed ? undefined : this.#local.client;
+    return this.local.isClosed ? undefined : this.local.client;
   }
 
   get #isBlocked(): boolean {
     return this.#client?.wait?.state === "blocked";
   }
 
-  /** Whether every command that has run has its reply. */
   get isAnswered(): boolean {
     return !this.#group?.count || this.#isBlocked;
   }
@@ -127,8 +123,11 @@ export class RelayedClient {
   readonly #advance = (): void => {
     const [call, client] = [this.#call, this.#client];
     if (
-      !call || !client || this.#group || this.#isStopped || this.#isRestoring
+      !call || !client || this.#group || this.#isStopped || this.#isRestoring ||
+      this.#isReportDue
     ) return;
+    const room = this.local.whenRoom();
+    if (room !== undefined) return void room.then(this.#advance);
     const { commands, doubt = "none", resumption } = call;
     const start = this.#answeredCount;
     const bytes: Uint8Array[] = [];
@@ -151,9 +150,11 @@ export class RelayedClient {
       const resumed = at === 0 ? resumption?.command : undefined;
       if (resumed !== undefined) client.waitsUntilMs = resumption!.untilMs;
       bytes.push(resumed === undefined ? command : frameOf(resumed));
-      if (isAlone) return this.#begin({ count: 1, isLast: !head }, bytes);
+      if (isAlone) {
+        return this.#begin({ count: 1, commands: bytes, isLast: !head });
+      }
     }
-    this.#begin({ count: bytes.length }, bytes);
+    this.#begin({ count: bytes.length, commands: bytes });
   };
 
   #note(call: Call, entry: CommandEntry | undefined): void {
@@ -162,73 +163,100 @@ export class RelayedClient {
     const kind = kindOfEntry(entry);
     this.#mayQueue = this.#mayQueue || inMulti || kind === "transaction";
     noteCommand(call, entry, this.#mayQueue ? queueFlags : undefined);
-    this.#capture.isStale ||= kind !== "plain" && kind !== "blocking";
+    this.capture.isStale ||= kind !== "plain" && kind !== "blocking";
   }
 
   #refuse(isExec: boolean): void {
     const isHeard = this.#client!.replyMode === "on";
     const reply = isHeard ? errorReplyOf(notRepeated()) : NO_BYTES;
-    this.#begin({ count: 1, reply }, isExec ? [frameOf(["DISCARD"])] : []);
+    const commands = isExec ? [frameOf(["DISCARD"])] : [];
+    this.#begin({ count: 1, commands, reply });
   }
 
-  #begin(group: Group, commands: readonly Uint8Array[]): void {
+  #begin(group: Group): void {
     const client = this.#client!;
     this.#group = group;
-    this.#capture.isStale ||= client.inMulti || client.replyMode !== "on";
-    this.#local.send(concatenated(commands));
+    this.#processedCount = client.commandsProcessed;
+    this.capture.isStale ||= client.inMulti || client.replyMode !== "on";
+    this.local.send(concatenated(group.commands));
     if (group.isLast && !client.isClosed) client.port.closeAfterReply();
     this.#check();
-    if (this.#isBlocked) this.#events.onBlocked();
+    this.membership.events.onPause();
   }
 
-  #take(bytes: Uint8Array): Promise<void> | undefined {
+  #take(bytes: Uint8Array): void {
+    const { number, events } = this.membership;
     // A blocked command is alone in its group, so this is a message.
     if (this.#group === undefined || this.#isBlocked) {
-      return this.#events.onPush(this.#number, bytes);
+      return events.onPush(number, bytes);
     }
-    if (this.#output.push(bytes.slice()) === 1) defer(this.#check);
-    else this.#server.afterWaitingEvents(this.#check);
-    return undefined;
+    this.#output.push(bytes.slice());
+    this.#outputBytes += bytes.length;
+    this.#checkSoon();
+  }
+
+  #takeOutput(): Uint8Array {
+    const pieces = this.#output.splice(0);
+    this.#outputBytes = 0;
+    return pieces.length === 1 ? pieces[0] : concatenated(pieces);
+  }
+
+  #checkSoon(): void {
+    if (this.#isCheckDue || this.#group === undefined) return;
+    this.#isCheckDue = true;
+    defer(() => {
+      this.#isCheckDue = false;
+      this.#check();
+      this.membership.events.onPause();
+    });
+  }
+
+  /** Leaves the commands that have not begun to the next group, which waits for room. */
+  #shorten(group: Group): void {
+    let bytes = this.local.withdraw();
+    while (bytes > 0) bytes -= group.commands[--group.count].length;
+    assert(
+      bytes === 0 && group.count > 0,
+      "only whole, later commands are withdrawn",
+    );
   }
 
   /** Answers the group if it has run. It executes nothing, since the log may be in a write. */
-  readonly #check = (): void => {
+  #check(): void {
     const [group, client] = [this.#group, this.#client];
     if (group === undefined || client === undefined) return;
     const { port, wait } = client;
     if (wait?.state === "blocked") return;
-    const hasInput = this.#local.hasInput ||
+    const isLong = this.#outputBytes + port.outputBytes() > OUTPUT_STALL_BYTES;
+    // Messages may fill the output before its first command has run.
+    const hasBegun = client.commandsProcessed > this.#processedCount;
+    if (isLong && hasBegun && group.count > 1) this.#shorten(group);
+    const hasInput = this.local.hasInput ||
       port.queryBytes() + port.argumentBytes() > 0;
-    if (hasInput || wait || !hasReplied(this.#server, client)) {
-      if (client.replyMode !== "on") {
-        this.#server.setTimer(this.#check, LOOK_MS);
-      }
-      return;
-    }
-    const output = concatenated(this.#output.splice(0));
+    if (hasInput || wait || !this.local.hasReplied) return;
+    const output = this.#takeOutput();
     this.#group = client.waitsUntilMs = undefined;
     if (group.count === 0) return this.#endRestoring(client, group);
+    this.#isReportDue = this.capture.isStale;
     defer(this.#advance);
     const call = this.#call!;
     this.#answeredCount += group.count;
     if (this.#answeredCount === call.commands.length) this.#call = undefined;
     call.onReply(group.reply ?? output, group.count);
-  };
+  }
 
   #endRestoring(client: Client, { isQueue }: Group): void {
     // Its state is not reported, and no call begins, until all of it is back.
     this.#isRestoring = !isQueue;
-    const isRestored = this.#capture.isRestored(client);
+    const isRestored = this.capture.isRestored(client);
     if (!isRestored) this.stop();
     defer(() => {
       if (this.#client === undefined) return;
-      if (!isRestored) return this.close();
+      if (!isRestored) return this.drop();
       if (!isQueue) {
         this.#isRestoring = false;
-        return this.#begin(
-          { count: 0, isQueue: true },
-          this.#capture.restoreQueue(client),
-        );
+        const commands = this.capture.restoreQueue(client);
+        return this.#begin({ count: 0, commands, isQueue: true });
       }
       // This server does not know what the client has cached.
       this.#server.tracking.invalidateAll(client);
@@ -236,37 +264,35 @@ export class RelayedClient {
     });
   }
 
-  /** Whether its state is that after the replies so far. */
   prepareCheckpoint(): boolean {
     this.#check();
-    return this.isAnswered;
+    return true;
   }
 
-  checkpoint(hasStates: boolean): void {
-    const [client, capture] = [this.#client, this.#capture];
-    if (!client || this.#isRestoring || this.#group?.count === 0) return;
-    if (hasStates && capture.isStale) {
-      this.#events.onState(this.#number, capture.take(client, true));
+  checkpoint(): void {
+    const { capture, membership: { number, isLocal, events } } = this;
+    const client = this.#client;
+    const isRestoring = this.#isRestoring || this.#group?.count === 0;
+    if (!client || isRestoring || !this.isAnswered) return;
+    if (!isLocal && capture.isStale) {
+      events.onState(number, capture.take(client, true));
     }
-    capture.isStale = false;
+    if (this.#isReportDue) defer(this.#advance);
+    capture.isStale = this.#isReportDue = false;
     const resumption = capture.takeWait(client);
     if (resumption !== undefined) this.#call?.onResumption?.(resumption);
   }
 
-  stop(): void {
+  override stop(): void {
     this.#isStopped = true;
   }
 
-  #end(): void {
-    const [call, output] = [this.#call, this.#output.splice(0)];
+  protected onClose(): void {
+    const { number, events } = this.membership;
+    const [call, output] = [this.#call, this.#takeOutput()];
     const isHeard = Boolean(this.#group?.count);
     this.#call = this.#group = undefined;
-    if (isHeard) this.#events.onPush(this.#number, concatenated(output));
+    if (isHeard) events.onPush(number, output);
     call?.onFailure(closed("connection"));
-    this.#events.onClosed(this.#number);
-  }
-
-  close(): void {
-    this.#local.close();
   }
 }

@@ -3,7 +3,6 @@
 import { fromBytes } from "../../base/byte_string.ts";
 import { latin1FromBytes } from "../../base/latin1.ts";
 import { Queue } from "../../base/queue.ts";
-import { within } from "../../base/sleep.ts";
 import {
   type CallKind,
   callKindOf,
@@ -21,7 +20,8 @@ import {
   invalid,
   wordsOf,
 } from "../errors.ts";
-import type { OwnConnection } from "./connection.ts";
+import { OwnConnection } from "./connection.ts";
+import type { MemberConnection, Membership } from "./member_connection.ts";
 import { RelayedClient } from "./relayed_client.ts";
 import { mayRepeat, noteCommand, notRepeated, WRITES } from "./repeating.ts";
 
@@ -29,13 +29,10 @@ import { mayRepeat, noteCommand, notRepeated, WRITES } from "./repeating.ts";
 export interface Host {
   /** Throws why there is none any more. */
   server(): Server;
-  connect(isGated: boolean): OwnConnection;
+  connect(membership: Membership): OwnConnection;
   /** Does what a call asks that is no command. Resolves to its reply. */
   obey(call: Call): Promise<Uint8Array>;
 }
-
-/** Between two looks whether a command that has no reply yet has blocked. */
-const LOOK_MS = 1;
 
 const ADVICE: Partial<Record<CallKind, string>> = {
   feed: "has no single reply: use subscribe() or feed()",
@@ -98,8 +95,7 @@ export class ServerSession implements Session {
   #isObeying = false;
   #shared: OwnConnection;
   /** By their numbers. Those of calls that could block have negative ones. */
-  readonly #connections = new Map<number, OwnConnection>();
-  readonly #clients = new Map<number, RelayedClient>();
+  readonly #connections = new Map<number, MemberConnection>();
   #lastAside = SHARED;
   #isClosed = false;
   /** Why the shared connection cannot continue here. */
@@ -109,14 +105,17 @@ export class ServerSession implements Session {
     this.#host = host;
     this.#isLocal = isLocal;
     this.#events = events;
-    this.#shared = host.connect(isLocal);
+    this.#shared = host.connect(this.#membership(SHARED));
   }
 
   restore(number: number, state: ConnectionState): void {
-    if (state.isClient) return void this.#clientOf(number, state);
-    const own = number === SHARED ? this.#shared : this.#open(number);
-    if (own.restore(state)) return;
-    if (number !== SHARED) return own.client.port.close();
+    const connection = state.isClient
+      ? this.#clientOf(number, true)
+      : number === SHARED
+      ? this.#shared
+      : this.#open(number);
+    if (connection.restore(state)) return;
+    if (number !== SHARED) return connection.drop();
     this.#refusal = invalid(
       `the selected database, ${state.db}, no longer exists`,
     );
@@ -127,17 +126,21 @@ export class ServerSession implements Session {
     let traits: number;
     try {
       const own = this.#connections.get(connection);
-      traits = check(this.#host.server(), call, own?.queuedFlags);
+      traits = check(
+        this.#host.server(),
+        call,
+        own instanceof OwnConnection ? own.queuedFlags : undefined,
+      );
     } catch (error) {
       call.onFailure(error as Failure);
       // Its later calls may depend on this one, as EXEC does on MULTI.
       const isInDoubt = (error as Failure).code === "AIKV_OUTCOME_UNKNOWN";
-      if (isInDoubt && connection !== SHARED) {
-        this.#connectionOf(call).client.port.close();
-      }
+      if (isInDoubt && connection !== SHARED) this.#connectionOf(call).drop();
       return;
     }
-    if (verb === "client") return this.#clientOf(connection).post(call);
+    if (verb === "client") {
+      return this.#clientOf(connection, false).post(call, false);
+    }
     // A connection that exists has an order of its own.
     if (!this.#isHeld || this.#isIndependent(call)) {
       this.#start(call, traits, delay);
@@ -146,7 +149,7 @@ export class ServerSession implements Session {
 
   #isIndependent({ verb, connection }: Call): boolean {
     if (verb !== "disconnect") return connection !== SHARED && !isEndless(verb);
-    return this.#connections.has(connection) || this.#clients.has(connection);
+    return this.#connections.has(connection);
   }
 
   #start(call: Call, traits: number, delay?: Promise<void>): void {
@@ -162,7 +165,7 @@ export class ServerSession implements Session {
         this.#connectionOf(call).post(call, changesState, delay);
       } else if (this.#refusal !== undefined) throw this.#refusal;
       else if (traits & BLOCKS || resumption !== undefined) {
-        this.#hold(call, this.#runAside(call, delay));
+        this.#hold(call, this.#runAside(call, changesState, delay));
       } else if (verb === "commands" || verb === "transaction") {
         this.#sharedConnection().post(call, changesState, delay);
       } else this.#hold(call, this.#obey(call));
@@ -178,23 +181,26 @@ export class ServerSession implements Session {
 
   // -------------------------------------------------------------- connections
 
+  #membership(number: number): Membership {
+    return { number, isLocal: this.#isLocal, events: this.#events };
+  }
+
   #sharedConnection(): OwnConnection {
     if (!this.#shared.isClosed) return this.#shared;
     const { client } = this.#shared;
-    this.#shared = this.#host.connect(this.#isLocal);
+    this.#shared = this.#host.connect(this.#membership(SHARED));
     this.#shared.resemble(client);
     this.#shared.client.protocol = client.protocol;
     return this.#shared;
   }
 
   #open(number: number): OwnConnection {
-    const own = this.#host.connect(this.#isLocal);
+    const own = this.#host.connect(this.#membership(number));
     this.#connections.set(number, own);
-    if (number > SHARED) own.onLost = () => this.#events.onClosed(number);
     return own;
   }
 
-  #connectionOf({ connection: number }: Call): OwnConnection {
+  #connectionOf({ connection: number }: Call): MemberConnection {
     return this.#connections.get(number) ?? this.#open(number);
   }
 
@@ -203,31 +209,26 @@ export class ServerSession implements Session {
     const own = this.#open(number);
     own.hasState = false;
     if (resumption === undefined) own.resemble(this.#shared.client);
-    else if (!own.resume(resumption)) own.client.port.close();
+    else if (!own.resume(resumption)) own.drop();
     return own;
   }
 
-  #clientOf(number: number, state?: ConnectionState): RelayedClient {
-    if (!this.#clients.has(number)) {
-      const options = { isGated: this.#isLocal, ...state && { state } };
-      this.#clients.set(
-        number,
-        new RelayedClient(this.#host.server(), number, {
-          ...this.#events,
-          onClosed: () => {
-            if (this.#clients.has(number)) this.#events.onClosed(number);
-          },
-        }, options),
-      );
-    }
-    return this.#clients.get(number)!;
+  #clientOf(number: number, isRestored: boolean): MemberConnection {
+    return this.#connections.getOrInsertComputed(
+      number,
+      () =>
+        new RelayedClient(
+          this.#host.server(),
+          this.#membership(number),
+          isRestored,
+        ),
+    );
   }
 
   #disconnect(number: number): void {
-    const one = this.#connections.get(number) ?? this.#clients.get(number);
+    const connection = this.#connections.get(number);
     this.#connections.delete(number);
-    this.#clients.delete(number);
-    one?.close();
+    connection?.close();
   }
 
   #follow(call: Call, delay?: Promise<void>): void {
@@ -236,7 +237,7 @@ export class ServerSession implements Session {
     if (call.verb === "feed") return own.post(call, false, delay);
     const prefixes = call.commands[0]
       .map((part) => typeof part === "string" ? part : fromBytes(part));
-    own.track(this.#host.connect(this.#isLocal), prefixes, call);
+    own.track(this.#host.connect(this.#membership(SHARED)), prefixes, call);
   }
 
   // -------------------------------------------------------------------- order
@@ -252,6 +253,7 @@ export class ServerSession implements Session {
     }
     this.#isHeld = this.#isObeying = false;
     while (!this.#isHeld && !this.#waiting.isEmpty) this.#waiting.shift()();
+    if (!this.#isLocal) this.#events.onPause();
   }
 
   async #obey(call: Call): Promise<Uint8Array> {
@@ -262,13 +264,17 @@ export class ServerSession implements Session {
   }
 
   /** Resolves when the call is answered, or has blocked. */
-  async #runAside(call: Call, delay?: Promise<void>): Promise<void> {
+  async #runAside(
+    call: Call,
+    changesState: boolean,
+    delay?: Promise<void>,
+  ): Promise<void> {
     await this.#shared.answered();
     await delay;
     this.#checkOpen();
     const [shared, number] = [this.#shared, --this.#lastAside];
     const own = this.#openFor(call, number);
-    own.post(call, false);
+    own.post(call, changesState);
     const answered = own.answered().then(() => {
       // WAIT and WAITAOF on the shared connection count its writes.
       const [from, to] = [own.client, this.#shared.client];
@@ -277,53 +283,40 @@ export class ServerSession implements Session {
       this.#disconnect(number);
     });
     while (!own.isIdle && !own.isBlocked) {
-      await within(answered, LOOK_MS, undefined);
+      await Promise.race([answered, own.paused()]);
     }
     if (call.resumption === undefined) shared.resemble(own.client);
-    if (!this.#isLocal) this.#events.onBlocked();
   }
 
   // ----------------------------------------------------------------- handover
 
-  #every(
-    holds: (one: OwnConnection | RelayedClient) => boolean,
-  ): boolean {
-    for (const one of this.#connections.values()) if (!holds(one)) return false;
-    for (const one of this.#clients.values()) if (!holds(one)) return false;
-    return holds(this.#shared);
+  get #all(): MemberConnection[] {
+    return [this.#shared, ...this.#connections.values()];
   }
 
   get isSettled(): boolean {
-    return !this.#isHeld && this.#every(({ isSettled }) => isSettled);
+    return !this.#isHeld && this.#all.every(({ isSettled }) => isSettled);
   }
 
   get isAnswered(): boolean {
-    return !this.#isObeying && this.#every(({ isAnswered }) => isAnswered);
+    return !this.#isObeying && this.#all.every(({ isAnswered }) => isAnswered);
   }
 
   checkpoint(): boolean {
-    const ready = [...this.#clients.values()]
-      .filter((client) => client.prepareCheckpoint());
-    if (!this.#isLocal) {
-      const own = [[SHARED, this.#shared] as const, ...this.#connections];
-      if (!own.every(([, one]) => one.hasReplied)) return false;
-      for (const [number, one] of own) {
-        one.checkpoint((change) => this.#events.onState(number, change));
-      }
-    }
-    for (const client of ready) client.checkpoint(!this.#isLocal);
+    const all = this.#all;
+    if (all.map((one) => one.prepareCheckpoint()).includes(false)) return false;
+    for (const one of all) one.checkpoint();
     return true;
   }
 
   stop(): void {
-    for (const client of this.#clients.values()) client.stop();
+    for (const one of this.#connections.values()) one.stop();
   }
 
   /** The calls that have no reply yet fail. */
   close(): void {
     this.#isClosed = true;
     this.#shared.close();
-    const numbers = [...this.#connections.keys(), ...this.#clients.keys()];
-    for (const number of numbers) this.#disconnect(number);
+    for (const number of this.#connections.keys()) this.#disconnect(number);
   }
 }

@@ -58,7 +58,8 @@ export class Wire {
   readonly #splitter = new ValueSplitter();
   readonly #input = new Uint8Array(READ_BYTES);
   readonly #received = new Queue<Uint8Array>();
-  #unsent: Uint8Array[] = [];
+  readonly #unsent: Uint8Array[] = [];
+  /** Those of the write under way included. */
   #unsentBytes = 0;
   #sending: Promise<void> | undefined = undefined;
 
@@ -105,10 +106,11 @@ export class Wire {
 
   async #flush(): Promise<void> {
     while (this.#unsent.length > 0) {
-      const bytes = concatenated(this.#unsent);
-      [this.#unsent, this.#unsentBytes] = [[], 0];
+      const all = this.#unsent.splice(0);
+      const bytes = all.length === 1 ? all[0] : concatenated(all);
       // If the other end is gone, reading finds that out.
       await writeAll(this.stream, bytes).catch(() => {});
+      this.#unsentBytes -= bytes.length;
     }
     this.#sending = undefined;
   }
