@@ -27,7 +27,7 @@ Deno.test("combined replies are refused if they do not fit, and give their room 
     await assert.rejects(mget(11379, 1, 30), NO_ROOM);
     const values = await mget(6379, 3, 3, 3);
     assert.deepEqual(values.map(({ length }) => length), Array(9).fill(MIB));
-    assert.equal(entry.server.cluster.transactions.replyRoom.takenBytes, 0);
+    assert.equal(entry.server.cluster.transactions.copyBudget.replyBytes, 0);
 
     // The transaction is rolled back.
     const client = await entry.connect();

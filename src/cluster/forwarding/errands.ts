@@ -8,7 +8,7 @@ import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
 import { errorReply } from "./joined_replies.ts";
 import { type Order, Pipeline, type PipelineParts } from "./pipeline.ts";
-import { NO_ROOM, ReplyClaim, type ReplyRoom } from "./reply_room.ts";
+import { type CopyBudget, NO_ROOM, ReplyClaim } from "./copy_budget.ts";
 
 /** Dependencies of errands: those of pipelines, but for what they tell. */
 export type ErrandParts = Omit<
@@ -31,7 +31,7 @@ export class Errands {
   readonly #claim: ReplyClaim;
   #gatheredBytes = 0;
 
-  constructor(parts: ErrandParts, isRepeatable: boolean, room: ReplyRoom) {
+  constructor(parts: ErrandParts, isRepeatable: boolean, room: CopyBudget) {
     this.#claim = new ReplyClaim(room);
     this.#parts = parts;
     this.#isRepeatable = isRepeatable;

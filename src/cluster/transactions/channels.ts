@@ -12,7 +12,7 @@ import {
   statusReply,
 } from "./messages.ts";
 import { TRANSACTION_FLOWS, Wire, type WireEvents } from "./wire.ts";
-import { NO_ROOM, type ReplyClaim } from "../forwarding/reply_room.ts";
+import { NO_ROOM, type ReplyClaim } from "../forwarding/copy_budget.ts";
 
 /** Takes a reply; undefined if the channel was lost before it came. */
 export type ReplyTaker = (reply: Reply | undefined) => void;

@@ -22,7 +22,11 @@ import {
   Transaction,
   type TransactionWaiter,
 } from "./transaction.ts";
-import { ReplyClaim, type ReplyRoom } from "../forwarding/reply_room.ts";
+import {
+  type CopyBudget,
+  NO_ROOM,
+  ReplyClaim,
+} from "../forwarding/copy_budget.ts";
 import { BATCHED, URGENT } from "./waiters.ts";
 
 const RETRY_MS_MIN = 2;
@@ -33,6 +37,7 @@ const CONFLICTS_MAX = 8;
 const YIELD_MS_MAX = 20;
 /** The pause between its attempts doubles only so often. */
 const YIELD_DOUBLINGS_MAX = 2;
+const LONG_TURN_MS = 1000;
 const SWEEP_MS = 250;
 const COMMIT_DECAY = 0.9;
 /** A batch is stuck after this time, and that of so many commits before it. */
@@ -44,7 +49,7 @@ export interface CoordinatorParts {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly channels: Pick<Channels, "to" | "marks">;
   readonly gathering: GatheringParts;
-  readonly replyRoom: ReplyRoom;
+  readonly copyBudget: CopyBudget;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
   self(): string;
@@ -63,6 +68,8 @@ export class Job {
   isCancelled = false;
   /** Only a conflict is followed by another attempt. Its owner has another way to try. */
   isHasty = false;
+  /** Its replies are known to be long, so it runs after the others of which that is known. */
+  isLong = false;
   /** That of its kind, if it is a batch. */
   contention: Contention | undefined = undefined;
 
@@ -108,6 +115,8 @@ export class Coordinator {
   readonly #parts: CoordinatorParts;
   readonly #jobs = new Set<Job>();
   #lastId = 0;
+  /** Resolves when the next job with long replies may run. */
+  #longTurn: Promise<void> = Promise.resolve();
   /** The longest commit of late, which decays: a measure of the shards' disks and replicas. */
   #commitMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -143,7 +152,34 @@ export class Coordinator {
    * Runs `body` until an attempt commits, and resolves to its result. Rejects with
    * `Refusal` if nothing has changed, and with `OutcomeUnknown`.
    */
-  async run<Value>(
+  run<Value>(
+    job: Job,
+    body: (transaction: Transaction) => Promise<Value>,
+  ): Promise<Value> {
+    return job.isLong ? this.#inTurn(job, body) : this.#attempts(job, body);
+  }
+
+  /** Jobs that each had a part of the memory for their replies would all fail, again and again. */
+  #inTurn<Value>(
+    job: Job,
+    body: (transaction: Transaction) => Promise<Value>,
+  ): Promise<Value> {
+    const { copyBudget } = this.#parts;
+    const before = this.#longTurn;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#longTurn = promise;
+    return before.then(() => {
+      // A job that waits for a lock must not block those of other slots.
+      const timer = setInterval(() => {
+        if (copyBudget.replyBytes === 0) resolve();
+      }, LONG_TURN_MS);
+      return this.#attempts(job, body).finally(() =>
+        resolve(clearInterval(timer))
+      );
+    });
+  }
+
+  async #attempts<Value>(
     job: Job,
     body: (transaction: Transaction) => Promise<Value>,
   ): Promise<Value> {
@@ -157,7 +193,7 @@ export class Coordinator {
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
     let patientUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
-      const claim = new ReplyClaim(this.#parts.replyRoom);
+      const claim = new ReplyClaim(this.#parts.copyBudget);
       const attempt = job.attempt = new Transaction({
         id: this.newId() + job.idSuffix,
         kind: job.kind,
@@ -192,6 +228,11 @@ export class Coordinator {
           const isBlocked = error instanceof Refusal &&
             error.message === TOO_SLOW && job.hasMostlyWaited;
           throw isBlocked ? new Refusal(BLOCKED) : error;
+        }
+        if (error.message === NO_ROOM && !job.isLong && !job.isHasty) {
+          this.#end(job);
+          job.isLong = true;
+          return this.#inTurn(job, body);
         }
         // A conflict shows that the shard serves again.
         if (error.isConflict) patientUntilMs = undefined;

@@ -9,7 +9,7 @@ import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
 import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
-import type { ReplyClaim } from "../forwarding/reply_room.ts";
+import type { ReplyClaim } from "../forwarding/copy_budget.ts";
 import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel, Channels } from "./channels.ts";
 import { Completion } from "./completion.ts";

@@ -1,11 +1,7 @@
 /** Messages over a flow, each as `<length>:<bytes>`. Those of one turn leave together. */
 
 import { defer } from "../../base/defer.ts";
-import {
-  latin1FromBytes,
-  pooledLatin1,
-  writeLatin1,
-} from "../../base/latin1.ts";
+import { latin1FromBytes, writeLatin1 } from "../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 import { type Codec, CodecError, decode } from "./codec.ts";
@@ -22,7 +18,7 @@ export const SHORT_BYTES_MAX = 64 * 1024;
 /** The number with which a message begins is within so many bytes. */
 const NUMBER_BYTES_MAX = 17;
 
-/** Short messages become bytes here, since a flow copies what it takes. */
+/** Messages become bytes here, piece by piece, since a flow copies what it takes. */
 const staging = new Uint8Array(SHORT_BYTES_MAX);
 
 /** The user of a {@linkcode Wire}. */
@@ -43,7 +39,8 @@ export class Wire<Sent, Received> implements FlowEvents {
   readonly #events: WireEvents<Received>;
   #flow!: Flow;
   #gathered = "";
-  readonly #unsent: Uint8Array[] = [];
+  /** Texts that go before it. */
+  readonly #unsent: string[] = [];
   #unread = "";
   /** The length of the message that `#unread` begins with; negative before its header. */
   #neededBytes = -1;
@@ -80,25 +77,20 @@ export class Wire<Sent, Received> implements FlowEvents {
 
   #seal(): void {
     if (this.#gathered === "") return;
-    this.#unsent.push(pooledLatin1(this.#gathered));
+    this.#unsent.push(this.#gathered);
     this.#gathered = "";
   }
 
   readonly #flush = (): void => {
     const unsent = this.#unsent;
-    if (unsent.length === 0) {
-      writeLatin1(this.#gathered, staging, 0);
-      const bytes = staging.subarray(0, this.#gathered.length);
-      this.#gathered = this.#gathered.slice(this.#flow.offer(bytes));
-    }
     this.#seal();
     while (unsent.length > 0) {
-      const sent = this.#flow.offer(unsent[0]);
-      if (sent < unsent[0].length) {
-        unsent[0] = unsent[0].subarray(sent);
-        return;
-      }
-      unsent.shift();
+      const piece = unsent[0].slice(0, staging.length);
+      writeLatin1(piece, staging, 0);
+      const sent = this.#flow.offer(staging.subarray(0, piece.length));
+      if (sent === unsent[0].length) unsent.shift();
+      else unsent[0] = unsent[0].slice(sent);
+      if (sent < piece.length) return;
     }
     while (this.#onSent.length > 0) this.#onSent.pop()!();
   };

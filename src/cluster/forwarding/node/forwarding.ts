@@ -108,7 +108,12 @@ export class Forwarding implements Hold {
   ) {
     this.#catalog = catalog;
     this.#transactions = transactions;
-    this.#spanning = new Spanning(server, transactions.clients, afterFlush);
+    this.#spanning = new Spanning(
+      server,
+      transactions.clients,
+      transactions.copyBudget,
+      afterFlush,
+    );
     this.#server = server;
     this.#routing = routing;
     this.#sessions = new Sessions(links);
@@ -184,6 +189,15 @@ export class Forwarding implements Hold {
 
   /** Whether the command in the current frame is refused, or diverted to other nodes. */
   verdict(client: Client, entry: CommandEntry): Verdict {
+    const verdict = this.#verdict(client, entry);
+    if (verdict !== this.#elsewhere) return verdict;
+    const isTransaction = client.inMulti
+      ? entry.traits.runsQueue && this.#stateOf(client).transaction!.isSpanning
+      : this.#plan.kind === "spanning";
+    return isTransaction && this.#spanning.queueFor(client) || verdict;
+  }
+
+  #verdict(client: Client, entry: CommandEntry): Verdict {
     if (this.#isPlainlyElsewhere(client, entry)) return this.#elsewhere;
     const refusal = this.#routing.refusal(client, entry);
     if (isLeft(client) || this.#routing.formatError) return refusal;
@@ -531,8 +545,8 @@ export class Forwarding implements Hold {
 
   /** A way to run commands at other nodes as a client. */
   errandsOf(client: Client, isRepeatable: boolean): Errands {
-    const { replyRoom } = this.#transactions;
-    return new Errands(this.#errandParts(client), isRepeatable, replyRoom);
+    const { copyBudget } = this.#transactions;
+    return new Errands(this.#errandParts(client), isRepeatable, copyBudget);
   }
 
   #errandParts(client: Client): ErrandParts {

@@ -88,14 +88,21 @@ export function frameTexts(core: Core): string[] {
   return texts;
 }
 
+/** The bytes of all arguments in the current frame. */
+export function frameArgumentBytes(core: Core): number {
+  const count = core.x.frameCount();
+  let bytes = 0;
+  for (let at = 0; at < count; at++) bytes += core.argLength(at) >>> 0;
+  return bytes;
+}
+
 /** Up to here the core's scratch area needs no more memory. */
 const PACKED_BYTES_MAX = 64 * 1024;
 
 /** The same in one string, each as `<length>:<bytes>`; undefined if they are long. */
 export function framePacked(core: Core): string | undefined {
-  const count = core.x.frameCount();
-  let bytesMax = count * PACKED_HEADER_BYTES;
-  for (let at = 0; at < count; at++) bytesMax += core.argLength(at) >>> 0;
+  const bytesMax = core.x.frameCount() * PACKED_HEADER_BYTES +
+    frameArgumentBytes(core);
   if (bytesMax > PACKED_BYTES_MAX) return undefined;
   const start = core.scratch(bytesMax);
   return core.text(start, core.x.framePack(start));

@@ -5,6 +5,7 @@ import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
+import type { Obstacle } from "../../../framework/wait.ts";
 import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
 import { NO_TOUCH, type Statement } from "../../transactions/statement.ts";
 import type {
@@ -18,10 +19,19 @@ import {
   errorReply,
   readCommands,
 } from "../../transactions/statements/resp.ts";
+import {
+  type CopyBudget,
+  NO_ARGUMENT_ROOM,
+  SHORT_ARGUMENTS_BYTES,
+} from "../copy_budget.ts";
 import { ErrandLost, type ErrandParts } from "../errands.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import { framePacked, frameTexts } from "./frame_request.ts";
+import {
+  frameArgumentBytes,
+  framePacked,
+  frameTexts,
+} from "./frame_request.ts";
 import { trackerOf } from "./remote_reads.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Queued } from "../../transactions/node/batches.ts";
@@ -36,16 +46,29 @@ export type AfterFlush = () => Promise<void> | undefined;
 export class Spanning {
   readonly #server: Server;
   readonly #transactions: ClientTransactions;
+  readonly #budget: CopyBudget;
   readonly #afterFlush: AfterFlush;
 
   constructor(
     server: Server,
     transactions: ClientTransactions,
+    budget: CopyBudget,
     afterFlush: AfterFlush,
   ) {
+    this.#budget = budget;
     this.#server = server;
     this.#transactions = transactions;
     this.#afterFlush = afterFlush;
+  }
+
+  /** Where the command or EXEC in the current frame waits for memory, if it has to. */
+  queueFor(client: Client): Obstacle | undefined {
+    if (!this.#budget.hasArguments) return undefined;
+    return this.#budget.queueFor(
+      client.inMulti
+        ? client.multiBytes
+        : frameArgumentBytes(this.#server.core),
+    );
   }
 
   /** Whether a command may follow the client's transactions that are under way. */
@@ -85,7 +108,8 @@ export class Spanning {
   ): Running {
     const { clock, core } = this.#server;
     const { waitsUntilMs } = client;
-    const problem = this.#sizeProblem();
+    const bytes = frameArgumentBytes(core);
+    const problem = this.#problemWith(bytes, core.x.frameCount());
     if (problem !== undefined) return failed(problem, running);
     const packed = slots && framePacked(core);
     const statement = packed === undefined
@@ -100,11 +124,17 @@ export class Spanning {
     const untilMs = waitsUntilMs === undefined
       ? undefined
       : clock.monotonicMs() + waitsUntilMs - clock.nowMs();
-    return this.#withFlush(
-      entry,
-      statement.db,
-      this.#transactions.command(client, statement, untilMs, running?.member),
+    const started = this.#transactions.command(
+      client,
+      statement,
+      untilMs,
+      running?.member,
     );
+    // Nobody must wait for a blocked client, which has only keys.
+    if ((entry.flagBits & FLAG_BITS.blocking) === 0) {
+      this.#budget.holdArguments(bytes, started.reply);
+    }
+    return this.#withFlush(entry, statement.db, started);
   }
 
   /** A flush of database 0 also drops the cluster's search indexes. */
@@ -126,6 +156,7 @@ export class Spanning {
     if (typeof queue !== "string") {
       const watched = this.#watchedBy(state);
       const running = this.#transactions.exec(client, queue, watched, end);
+      this.#budget.holdArguments(client.multiBytes, running.reply);
       running.member?.gathering.arrive(state.pace);
       return this.#reply(state, entry, running);
     }
@@ -193,17 +224,12 @@ export class Spanning {
     }
   }
 
-  /** Why the command in the current frame is not copied out of the core. */
-  #sizeProblem(): string | undefined {
-    const { core } = this.#server;
-    const count = core.x.frameCount();
-    let bytes = 0;
-    for (let at = 0; at < count; at++) bytes += core.argLength(at) >>> 0;
-    return this.#problemWith(bytes, count);
-  }
-
+  /** Why so many bytes and arguments are not copied out of the core. */
   #problemWith(bytes: number, count: number): string | undefined {
     if (bytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
+    if (bytes > SHORT_ARGUMENTS_BYTES && bytes > this.#budget.bytesMax) {
+      return NO_ARGUMENT_ROOM;
+    }
     return this.#server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
       ? undefined
       : OUT_OF_MEMORY;
@@ -212,7 +238,8 @@ export class Spanning {
   /** The client's queued commands; a string is the reason why there are none. */
   #queueOf(client: Client): Queued[] | string {
     const { core, core: { x }, admission } = this.#server;
-    if (client.multiBytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
+    const tooMuch = this.#problemWith(client.multiBytes, 0);
+    if (tooMuch !== undefined) return tooMuch;
     if (x.framePush() === 0) return OUT_OF_MEMORY;
     try {
       const queue: Queued[] = [];
@@ -221,7 +248,7 @@ export class Spanning {
       for (const { entry, frame } of client.queue) {
         const problem = x.frameLoad(frame) === 0
           ? OUT_OF_MEMORY
-          : this.#sizeProblem();
+          : this.#problemWith(0, x.frameCount());
         if (problem !== undefined) return problem;
         const statement = statementOf(client, entry, frameTexts(core), db);
         // Rules may have changed since it was queued.

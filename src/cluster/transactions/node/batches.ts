@@ -3,7 +3,6 @@
 import { defer } from "../../../base/defer.ts";
 import type { Client } from "../../../framework/client.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { OVERDRAFT_MS } from "../../../server/clients/buffer_room.ts";
 import type { Server } from "../../../server/server.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
@@ -11,7 +10,7 @@ import { OutcomeUnknown, Refusal, TOO_LARGE } from "../errors.ts";
 import { Gathering } from "../gathering.ts";
 import type { Statement } from "../statement.ts";
 import { bytesOf } from "../packed_statement.ts";
-import { NO_ROOM } from "../../forwarding/reply_room.ts";
+import { NO_ROOM } from "../../forwarding/copy_budget.ts";
 
 /** A command of an EXEC; a string is the error that it gets instead of being run. */
 export type Queued = Statement | string;
@@ -98,8 +97,6 @@ export class Batches {
   readonly #run: UnitRunner;
   readonly #reads: Batcher<Member>;
   readonly #writes: Batcher<Member>;
-  /** Resolves when the next member with long replies may run. */
-  #longTurn: Promise<void> = Promise.resolve();
 
   constructor(
     { clock }: Server,
@@ -119,7 +116,7 @@ export class Batches {
       gathering: new Gathering(coordinator.gatheringParts, "one round trip"),
       alone: (member, reason) =>
         reason?.message === TOO_LARGE || reason?.message === NO_ROOM
-          ? this.#inTurn(member)
+          ? this.#alone(member, true)
           : this.#writes.add(member),
     });
     this.#writes = new Batcher({
@@ -179,25 +176,12 @@ export class Batches {
     });
   }
 
-  /** Long replies are copied several times on their way, so their readers take turns. */
-  #inTurn(member: Member): void {
-    this.#longTurn = this.#longTurn.then(() =>
-      new Promise((resolve) => {
-        // A member that waits for a lock must not block those of other slots.
-        const timer = setTimeout(resolve, OVERDRAFT_MS);
-        this.#alone(member).then(() => {
-          clearTimeout(timer);
-          resolve();
-        });
-      })
-    );
-  }
-
-  async #alone(member: Member): Promise<void> {
+  async #alone(member: Member, isLong = false): Promise<void> {
     while (member.units.length > 0) {
       if (member.isCancelled) return member.fail(new Refusal(CANCELLED));
       try {
         const job = member.job = new Job();
+        job.isLong = isLong;
         const [replies] = await this.#run(job, [member.units[0]]);
         member.shift().resolve(replies as Replies);
       } catch (error) {

@@ -15,7 +15,12 @@ import {
   TransientMap,
 } from "../../../base/transient_map.ts";
 import type { TransactionLedger } from "../../../persistence/mod.ts";
-import { NO_ROOM, SHORT_REPLY_BYTES } from "../../forwarding/reply_room.ts";
+import {
+  NO_ARGUMENT_ROOM,
+  NO_ROOM,
+  SHORT_ARGUMENTS_BYTES,
+  SHORT_REPLY_BYTES,
+} from "../../forwarding/copy_budget.ts";
 import {
   HAS_WAITER,
   NOT_SERVING,
@@ -37,6 +42,7 @@ import {
   statusReply,
   WOKE,
 } from "../messages.ts";
+import { bytesOf } from "../packed_statement.ts";
 import { RedoLog } from "../redo_log.ts";
 import { isBatched, isUrgent } from "../waiters.ts";
 import { type Session, whenRecorded } from "./session.ts";
@@ -103,7 +109,7 @@ function demandOf(status: Reply["status"]): DiskDemand | undefined {
   return status === "prepared" || status === "committed" ? "synced" : undefined;
 }
 
-/** The memory for the replies of a participant. */
+/** The memory for the requests and replies of a participant. */
 export interface ResultRoom {
   bytesMax(): number;
   /** Bytes that earlier replies still take of it. */
@@ -310,6 +316,19 @@ export class Participant {
     }
   }
 
+  /** Each coordinator counts only its own arguments, and by its own memory. */
+  #needRoom(branch: Branch, { commands }: RunRequest): void {
+    let bytes = 0;
+    for (const { statement } of commands) bytes += bytesOf(statement);
+    if (bytes <= SHORT_ARGUMENTS_BYTES) return;
+    const bytesMax = this.#room.bytesMax();
+    if (bytes > bytesMax) throw new Refusal(NO_ARGUMENT_ROOM);
+    for (const other of this.#branches.values()) {
+      if (other !== branch) bytes += other.redo.effects.length;
+    }
+    if (bytes > bytesMax) throw new Retry(NO_ARGUMENT_ROOM);
+  }
+
   #yield(request: RunRequest, locks: LockSet): void {
     const { reservations } = this.#guard;
     if (reservations.excludes(request, locks)) throw new Retry(HAS_WAITER);
@@ -373,6 +392,7 @@ export class Participant {
       branch.locks.exclusive.size > 0 || branch.locks.whole === "exclusive",
     );
     this.#yield(request, request.locks);
+    this.#needRoom(branch, request);
     if (branch.anchor < 0) {
       branch.anchor = this.#checks.anchorFor(request);
       branch.nowMs = this.#server.clock.nowMs();

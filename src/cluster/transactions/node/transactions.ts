@@ -37,7 +37,7 @@ import type { OpenTrial } from "./open_trial.ts";
 import type { PipelineHold } from "./pipeline_holds.ts";
 import { PREFIXES_QUESTION } from "../key_prefixes.ts";
 import { SCRIPT_RATES_QUESTION } from "../script_rates.ts";
-import { ReplyRoom } from "../../forwarding/reply_room.ts";
+import { CopyBudget } from "../../forwarding/copy_budget.ts";
 
 const SWEEP_MS = 50;
 /** A change of the cluster waits so long for the locks of its slots. */
@@ -51,7 +51,7 @@ export class Transactions {
   readonly channels: Channels;
   readonly coordinator: Coordinator;
   readonly openTrial: OpenTrial;
-  readonly replyRoom: ReplyRoom;
+  readonly copyBudget: CopyBudget;
   readonly #server: Server;
   readonly #routing: Routing;
   readonly #onDrained: () => void;
@@ -78,12 +78,10 @@ export class Transactions {
     this.#batchMode = new BatchMode(server.process.favorThroughput);
     const detached = new DetachedExecutor(server);
     const waiters = new Waiters();
-    // Each reply is copied twice on its way.
-    const bytesMax = (): number => Math.floor(server.transient.bytesMax / 3);
-    const replyRoom = this.replyRoom = new ReplyRoom({
-      bytesMax,
-      isShort: () => server.bufferRoom.isShort,
-    });
+    const copyBudget = this.copyBudget = new CopyBudget(
+      server.transient,
+      server.process,
+    );
     const channels = this.channels = new Channels({
       self: () => routing.view.me,
       links,
@@ -102,7 +100,7 @@ export class Transactions {
         setTimer: server.setTimer,
         onWait: () => this.#batchMode.want(),
       },
-      replyRoom,
+      copyBudget,
       idPrefix,
       map,
       self: () => routing.view.me,
@@ -132,7 +130,10 @@ export class Transactions {
       this.guard,
       this.#checks,
       trials,
-      { bytesMax, unsentBytes: () => this.#unsentBytes },
+      {
+        bytesMax: () => copyBudget.bytesMax,
+        unsentBytes: () => this.#unsentBytes,
+      },
       onChange,
     );
     this.#resolver = new Resolver(server, participant, channels, map);

@@ -60,3 +60,59 @@ inCluster(
   },
   SETTINGS,
 );
+
+inCluster(
+  "cross-shard transactions with long arguments take turns, or are refused",
+  async ({ world, cluster, servers: [entry, slow] }) => {
+    const keys = [cluster.key(1), cluster.key(2)];
+    const mset = ["MSET", keys[0], VALUE, keys[1], "small"];
+    const clients = await connect(entry, 8);
+    await slow.call("CLIENT", "PAUSE", 60_000, "WRITE");
+    for (const [at, client] of clients.entries()) {
+      if (at % 2 === 1) client.post("MULTI");
+      client.post(...mset);
+      if (at % 2 === 1) client.post("EXEC");
+    }
+    await world.run(500);
+    const running = [...entry.server.clients.connections.values()]
+      .filter(({ client }) => client.forwarded?.running !== undefined);
+    assert(running.length >= 1 && running.length <= 3, `${running.length}`);
+    await slow.call("CLIENT", "UNPAUSE");
+    for (const [at, client] of clients.entries()) {
+      const replies = await client.takeReplies(at % 2 === 1 ? 3 : 1);
+      assert.equal(String(replies.at(-1)), "OK");
+    }
+    await assert.rejects(
+      entry.call(...mset, keys[1], VALUE.repeat(7)),
+      /OOM The arguments/,
+    );
+    assert.equal(await entry.call("GET", keys[1]), "small");
+    // The shard that stores them has less memory than the client's node.
+    await entry.call("CONFIG", "SET", "maxmemory", "1gb");
+    await assert.rejects(
+      entry.call(...mset, keys[1], VALUE.repeat(7)),
+      /OOM The arguments/,
+    );
+    await world.run(100);
+    assert(entry.server.transient.usedBytes < VALUE.length);
+  },
+  "maxmemory 32mb",
+);
+
+inCluster(
+  "many long cross-shard reads over a slow network are all answered",
+  async ({ world, cluster, servers: [entry, ...others] }) => {
+    const keys = [cluster.key(1), cluster.key(2)];
+    for (const key of keys) await entry.call("SET", key, VALUE);
+    const clients = await connect(entry, 12);
+    for (const { machine } of others) {
+      world.network.setQuality(entry.machine, machine, { latencyMs: 25 });
+    }
+    for (const client of clients) client.post("MGET", ...keys);
+    await Promise.all(clients.map(async (client) => {
+      const reply = await client.reply();
+      assert(reply[0] === VALUE && reply[1] === VALUE, reply.message);
+    }));
+  },
+  SETTINGS,
+);
