@@ -7,7 +7,6 @@ import {
   startCluster,
   untilInSync,
   untilLeads,
-  untilLogged,
 } from "../unit/cluster/node/_nodes.ts";
 
 const IMPORT = ["CLUSTER", "MIGRATION", "IMPORT", 0, 4000];
@@ -114,13 +113,16 @@ test(
 );
 
 test(
-  "without the store, imports are accepted and cancelled with a warning",
+  "without the store, neither an import nor its cancellation is acknowledged",
   async (world, { target }) => {
     world.network.separate(target.machine, world.store.machine);
-    await target.call(...IMPORT);
-    assert.equal(await target.call(...CANCEL), 1);
-    const id = await target.call(...IMPORT);
-    await untilLogged(world, target, new RegExp(`not recorded.*${id}`));
+    for (const command of [IMPORT, CANCEL]) {
+      await assert.rejects(target.call(...command), /did not confirm/);
+    }
+    const client = await target.connect();
+    await client.call("MULTI");
+    await client.call(...IMPORT);
+    await assert.rejects(client.call("EXEC"), /closed/);
     world.network.heal();
     await untilServed(world, target);
     await world.until("no order is left", () => orderCount(world) === 0);

@@ -75,34 +75,18 @@ export class MoveOrders {
   add(wish: Wish): Promise<boolean> {
     const stored = this.#stored.set(wish.to, wish.move, wishText(wish));
     this.#begin(wish);
-    return this.#mayAcknowledge(stored, `slot import ${wish.move}`);
+    return this.#mayAcknowledge(stored);
   }
 
   /** Stops asking for slots, and resolves to whether that may be acknowledged. */
   remove(wish: Wish): Promise<boolean> {
-    const change = `the cancellation of slot import ${wish.move}`;
-    return this.#mayAcknowledge(this.#end(wish), change);
+    return this.#mayAcknowledge(this.#end(wish));
   }
 
-  /** Without the store, a master that is certain to lead still takes orders. */
-  async #mayAcknowledge(
-    stored: Promise<boolean>,
-    change: string,
-  ): Promise<boolean> {
-    const { log } = this.#node.server;
-    const limitMs = this.#node.health.storeState === "available"
-      ? RECORD_MS_MAX
-      : 0;
-    const isStored = await inTime<boolean | undefined>(
-      stored,
-      undefined,
-      limitMs,
-    );
-    if (isStored !== undefined) return isStored;
-    log.cluster.warning(
-      `The cluster store has not recorded ${change} yet; it is lost if this master fails before then`,
-    );
-    return this.#node.shard.holdsLease;
+  /** The next master knows only what the store has recorded. */
+  #mayAcknowledge(stored: Promise<boolean>): Promise<boolean> {
+    const isAvailable = this.#node.health.storeState === "available";
+    return inTime(stored, false, isAvailable ? RECORD_MS_MAX : 0);
   }
 
   #begin(wish: Wish): void {

@@ -309,15 +309,17 @@ export class NodeMoves {
     reply: (call: Call, count: number) => void,
   ): void {
     if (tasks.length === 0) return reply(call, 0);
+    const allStay: LateReply = (later) => reply(later, tasks.length);
     const cancelAll = async (): Promise<LateReply> => {
       const outcomes = await Promise.all(tasks.map((one) => this.#cancel(one)));
       if (outcomes.includes(undefined)) return unconfirmed;
+      if (!outcomes.includes(false)) return allStay;
       return (later) => reply(later, outcomes.filter(Boolean).length);
     };
     this.#replyAfter(
       call,
       () => inTime(cancelAll(), cancellationOverdue),
-      (now) => reply(now, tasks.length),
+      allStay,
     );
   }
 
@@ -335,14 +337,23 @@ export class NodeMoves {
     return isRemoved ? doSlotsStay : undefined;
   }
 
-  /** Blocks a client until `act` has its reply. A transaction cannot wait, and gets `atOnce`. */
+  /**
+   * Blocks a client until `act` has its reply. A transaction cannot wait, so it gets `atOnce`,
+   * which is held back until `act` confirms it.
+   */
   #replyAfter(
     call: Call,
     act: () => Promise<LateReply>,
     atOnce: LateReply,
   ): void {
     if (!call.canBlock) {
-      act();
+      const { port } = call.client;
+      // The reply cannot be changed any more, so any other is an unknown outcome (R12).
+      port.holdReplies(
+        act().then((late) => {
+          if (late !== atOnce) port.close();
+        }),
+      );
       return atOnce(call);
     }
     UnfinishedCommand.replyAfter(call, act);
