@@ -31,7 +31,7 @@ export interface AclLogEntry extends AclEvent {
   readonly createdMs: number;
 }
 
-/** See the top of the file. The newest comes first. */
+/** The entries of `ACL LOG`. The newest comes first. */
 export class AclLog {
   readonly #maxLength: () => number;
   #entries: AclLogEntry[] = [];

@@ -32,7 +32,7 @@ export interface CommandRule {
   readonly isAbsent: boolean;
 }
 
-/** See the top of the file. */
+/** One set of permissions, and the rules that have built it. */
 export class Selector {
   readonly catalogue: Catalogue;
   isAllKeys = false;

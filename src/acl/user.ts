@@ -18,7 +18,7 @@ export interface UserContext {
   isAllChannelsByDefault(): boolean;
 }
 
-/** See the top of the file. Clients keep a reference to theirs. */
+/** An ACL user with its passwords and selectors. Clients keep a reference to theirs. */
 export class User {
   readonly name: string;
   /** Whether one may log in as this user. */

@@ -22,7 +22,7 @@ export function makeDefaultUser(context: UserContext): User {
   return user;
 }
 
-/** See the top of the file. */
+/** The server's ACL users, by name. */
 export class Users {
   readonly context: UserContext;
   /** Always there, always the same object. */

@@ -32,7 +32,7 @@ export type Deliver = (
   message: Uint8Array,
 ) => void;
 
-/** See the top of the file. */
+/** Sends published messages to other nodes, through a bounded queue for each. */
 export class Broadcasts {
   readonly #links: Links;
   readonly #limitBytes: () => number;

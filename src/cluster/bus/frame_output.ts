@@ -22,7 +22,7 @@ export interface OutputEvents {
   onLost(error: unknown): void;
 }
 
-/** See the top of the file. */
+/** Batches outgoing frames into one write per turn. */
 export class FrameOutput {
   readonly #stream: Stream;
   readonly #events: OutputEvents;

@@ -27,7 +27,7 @@ const LATE = 2;
 /** Longest time between two looks at a link. */
 export const CHECK_MS_MAX = 15_000;
 
-/** See the top of the file. */
+/** An authenticated cluster bus connection, which is closed when its peer falls silent. */
 export class Link implements WireEvents {
   readonly peer: Identity;
   readonly purpose: Purpose;

@@ -76,7 +76,7 @@ export type FlowAcceptor = (
   from: Caller,
 ) => FlowEvents;
 
-/** See the top of the file. */
+/** All cluster bus connections of a node, with the handlers of what arrives on them. */
 export class Links {
   readonly #parts: LinksParts;
   readonly #peers = new Map<string, Peer>();

@@ -30,7 +30,7 @@ interface Caller {
   readonly reject: (error: Error) => void;
 }
 
-/** See the top of the file. */
+/** An outgoing connection that reconnects with exponential backoff. */
 export class Outgoing {
   link: Link | undefined = undefined;
   /** Why there is none, if that is known. */

@@ -27,7 +27,7 @@ export interface PeerParts {
   onFailure(reason: string): void;
 }
 
-/** See the top of the file. */
+/** The outgoing connections to one node, and the requests that await its answers. */
 export class Peer {
   readonly messages: Outgoing;
   readonly questions = new Questions();

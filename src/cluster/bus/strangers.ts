@@ -28,7 +28,7 @@ export type Welcome = (
   peer: Identity & { readonly purpose: Purpose },
 ) => void;
 
-/** See the top of the file. */
+/** Runs the handshakes of incoming connections, whose number and duration are bounded. */
 export class Strangers {
   readonly #parts: StrangersParts;
   readonly #welcome: Welcome;

@@ -17,7 +17,7 @@ export interface WireEvents {
   onLost(reason: string): void;
 }
 
-/** See the top of the file. */
+/** Sends and receives frames on a stream. */
 export class Wire {
   readonly stream: Stream;
   readonly #reader = new FrameReader(GREETING_BYTES_MAX);

@@ -6,7 +6,7 @@
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
 import { STORE_OPERATIONS_MAX } from "../../base/limits.ts";
-import { memberOf } from "../topology/formats.ts";
+import { jsonObject } from "../json_object.ts";
 import { catalogPrefix, searchKey } from "../topology/store_keys.ts";
 
 export const CATALOG_FORMAT = 1;
@@ -141,10 +141,10 @@ export function parseStored(
   text: string,
 ): CatalogEntry | undefined {
   if (id !== SEARCH_ID) return parseEntry(text);
-  const commands = memberOf(text, "commands");
-  const version = Number(memberOf(text, "version") ?? UNVERSIONED);
-  const isValid = memberOf(text, "format") === 1 &&
-    Number.isSafeInteger(version) && Array.isArray(commands) &&
+  const { format, commands, version: stored } = jsonObject(text);
+  const version = Number(stored ?? UNVERSIONED);
+  const isValid = format === 1 && Number.isSafeInteger(version) &&
+    Array.isArray(commands) &&
     commands.every((one) =>
       Array.isArray(one) && one.length > 0 &&
       one.every((word) => typeof word === "string")
@@ -168,12 +168,7 @@ export function entryText(
 
 /** Undefined for a text that is corrupt, or of a later format. */
 export function parseEntry(text: string): CatalogEntry | undefined {
-  let object: Record<string, unknown>;
-  try {
-    object = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const object = jsonObject(text);
   const { format, name, version, value } = object;
   const part = PART_NAMES.find((one) => one === object.part);
   const isSound = format === CATALOG_FORMAT && part !== undefined &&

@@ -16,7 +16,7 @@ interface Answer {
   readonly cameMs: number;
 }
 
-/** See the top of the file. */
+/** Polls the other nodes before an election, and keeps their answers. */
 export class Canvass {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;

@@ -41,7 +41,7 @@ const EPOCHS_MAX = 64;
 /** Epochs in a row that are remembered although they have no effects. */
 const EMPTY_EPOCHS_MAX = 16;
 
-/** See the top of the file. */
+/** The offset at which each epoch of a log begins. */
 export class EpochStarts {
   /** The oldest first. */
   #starts: readonly EpochStart[];

@@ -27,7 +27,7 @@ export interface CandidacyParts {
 /** Ended processes that are remembered. */
 const ENDED_MAX = 16;
 
-/** See the top of the file. */
+/** Decides from the pre-vote's answers whether this node campaigns. */
 export class Candidacy {
   readonly backoff = new ElectionBackoff();
   readonly #parts: CandidacyParts;

@@ -15,7 +15,7 @@ import type { StoreDialogue } from "./store_dialogue.ts";
 /** A replica asks for at most so many times T for its overload: writes wait meanwhile. */
 const ANNOUNCED_MAX = 4;
 
-/** See the top of the file. */
+/** The state machine of a replica's connection to its leader. */
 export class Following {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;

@@ -30,7 +30,7 @@ export interface FoundCopy {
   readonly isWhole: boolean;
 }
 
-/** See the top of the file. */
+/** The number, offsets and epochs of this node's copy. */
 export class HeldCopy {
   /** Its number. */
   copy: string;

@@ -24,7 +24,7 @@ const NO_SERVICE: Service = {
 /** A heartbeat leaves with a write from this share of its interval on, so that one wake-up serves both. */
 const EARLY_BEAT_SHARE = 0.8;
 
-/** See the top of the file. It lasts as long as its epoch. */
+/** A member's behaviour while it leads, for one epoch. It lasts as long as its epoch. */
 export class LeaderRole {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;

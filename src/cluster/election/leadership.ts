@@ -44,7 +44,7 @@ export interface FollowerLink {
   readonly verdict: Verdict;
 }
 
-/** See the top of the file. */
+/** Tracks the acknowledgements of one epoch, and derives the committed offset and the lease. */
 export class Leadership {
   readonly epoch: number;
   /** Attempts by which the nodes follow. */

@@ -49,7 +49,7 @@ export interface ShardMemberParts {
   readonly pauses?: LocalPauses;
 }
 
-/** See the top of the file. */
+/** The state machine of elections and the in-sync set, for one process. */
 export class ShardMember {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;

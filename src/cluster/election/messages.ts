@@ -7,6 +7,7 @@
  * it back, so that nothing of an earlier attempt is taken for the present one's.
  */
 
+import { jsonObject } from "../json_object.ts";
 import type { EpochStart, Position } from "./epochs.ts";
 import type { RecordVersion } from "./record.ts";
 
@@ -169,10 +170,6 @@ export function withProgress<Message extends Heartbeat | Acknowledgement>(
 
 /** Reads what another node has sent as JSON; undefined if it is no message. */
 export function parseMessage(text: string): ShardMessage | undefined {
-  try {
-    const message = Object(JSON.parse(text));
-    return typeof message.kind === "string" ? message : undefined;
-  } catch {
-    return undefined;
-  }
+  const message = jsonObject<ShardMessage>(text);
+  return typeof message.kind === "string" ? message as ShardMessage : undefined;
 }

@@ -9,7 +9,7 @@ const PATIENCE = 2;
 /** One that stays is reported again after so long. */
 const REPEAT_MS = 60_000;
 
-/** See the top of the file. */
+/** Reports a lasting obstacle to electing a leader. */
 export class Outage {
   /** The obstacle that was reported last, if there has been one ever since. */
   reported: Obstacle | undefined = undefined;

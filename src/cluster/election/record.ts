@@ -7,6 +7,7 @@
  *      "journal":"…","recovery":{"floor":{"offset":90,"epoch":3},"gaps":[…]}}
  */
 
+import { jsonObject } from "../json_object.ts";
 import type { Position } from "./epochs.ts";
 
 /** One start of a node's program; its run number is no other's. */
@@ -62,7 +63,7 @@ export interface ShardState extends RecordVersion {
   readonly recovery?: RecoveryFacts;
 }
 
-/** See the top of the file. */
+/** A shard's state, with the revision at which the store has it. */
 export interface ShardRecord extends ShardState {
   /** Given by the store; grows with each change. */
   readonly revision: number;
@@ -127,12 +128,6 @@ export function recordText(state: ShardState): string {
 
 /** Reads a text of the store; undefined if this version cannot have written it. */
 export function parseRecord(text: string): ShardState | undefined {
-  let content: Partial<ShardState> & { readonly format?: unknown };
-  try {
-    content = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
   const {
     format,
     epoch,
@@ -143,7 +138,7 @@ export function parseRecord(text: string): ShardState | undefined {
     restored,
     journal,
     recovery,
-  } = content;
+  } = jsonObject<ShardState & { format: unknown }>(text);
   const isSound = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
     (version === undefined || isCount(version)) &&

@@ -31,7 +31,7 @@ interface Handover {
   readonly untilMs: number;
 }
 
-/** See the top of the file. */
+/** Chooses the leader's next change of the record. */
 export class RecordChanges {
   /** The journal that the record is to have; undefined: the one that it has. */
   journal: string | undefined = undefined;

@@ -19,7 +19,7 @@ export function isRecordCheck({ question }: Where | Here): boolean {
   return question.includes(RECORD_QUESTION);
 }
 
-/** See the top of the file. */
+/** Confirms a doubtful record with the shard's other nodes (R26, R27). */
 export class RecordCheck {
   readonly #state: MemberState;
   readonly #store: StoreDialogue;

@@ -37,7 +37,7 @@ interface Wish {
  */
 export const EPOCHS_SKIPPED = 1_000_000;
 
-/** See the top of the file. */
+/** A member's behaviour while it replicates or campaigns. */
 export class ReplicaRole {
   readonly following: Following;
   readonly canvass: Canvass;

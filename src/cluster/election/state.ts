@@ -6,7 +6,7 @@ import type { HeldCopy } from "./held_copy.ts";
 import { LocalPauses } from "./local_pauses.ts";
 import type { ShardMessage } from "./messages.ts";
 
-/** See the top of the file. */
+/** The settings, copy and pending actions that a member's parts share. */
 export class MemberState extends Decisions<ShardAction> {
   settings: ShardSettings;
   /** Number of this process, no other's. */

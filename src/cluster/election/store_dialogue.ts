@@ -30,7 +30,7 @@ const RESTORE_TIMEOUTS = 20;
 /** A watch is silent when it is cut off, so the store is read so often in that time. */
 const POLLS = 5;
 
-/** See the top of the file. */
+/** Reads the shard's record, and retries this member's compare-and-swap of it. */
 export class StoreDialogue {
   readonly #state: MemberState;
   #record: ShardRecord | undefined = undefined;

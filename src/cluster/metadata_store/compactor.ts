@@ -32,7 +32,7 @@ const REVISIONS_MIN = 100;
 const SHARED =
   "AiKv does not compact etcd, because other applications may have keys in it. Either run etcd with --auto-compaction-retention and set cluster-store-compaction to no, or set cluster-store-compaction to yes";
 
-/** See the top of the file. */
+/** Compacts the store's history at intervals, if that is allowed. */
 export class StoreCompactor {
   readonly #parts: StoreCompactorParts;
   /** The store's revision at the latest rounds, the oldest first. */

@@ -110,7 +110,7 @@ export interface StoreHistory {
   compact(revision: number): Promise<void>;
 }
 
-/** See the top of the file. */
+/** A linearizable key-value store with transactions, watches and leases. */
 export interface Store {
   /** Present if the store does not drop old revisions by itself. */
   readonly history?: StoreHistory;

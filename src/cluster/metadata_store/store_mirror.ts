@@ -37,7 +37,7 @@ interface Known {
   readonly revision: number;
 }
 
-/** See the top of the file. */
+/** A local replica of the whole store, kept current by a watch. */
 export class StoreMirror {
   readonly #store: Store;
   readonly #log: WarningLog;

@@ -51,7 +51,7 @@ interface Item extends Entry {
 /** Revision of an empty store, as etcd's. */
 const FIRST_REVISION = 1;
 
-/** See the top of the file. */
+/** The deterministic state machine of a store's keys, revisions and leases. */
 export class StoreTable {
   #revision = FIRST_REVISION;
   #items = new Map<string, Item>();

@@ -3,7 +3,7 @@
 import type { Clock } from "../../base/interfaces.ts";
 import type { Attendance } from "../topology/view.ts";
 
-/** See the top of the file. */
+/** Derives each node's health from its lease in the store. */
 export class AttendanceList {
   /** `sinceMs` is only shown. The timeout runs from `changedMs`, on the monotonic clock. */
   readonly #nodes = new Map<string, Attendance & { changedMs: number }>();

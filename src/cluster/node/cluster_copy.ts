@@ -37,7 +37,7 @@ const FORMAT = 1;
 /** Changes often come many at once. */
 const PAUSE_MS = 1000;
 
-/** See the top of the file. */
+/** Reads and writes `nodes.conf.copy`. */
 export class ClusterCopy {
   readonly #files: Files;
   readonly #path: string;

@@ -235,7 +235,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.usage = new SlotUsage(server, routing);
     this.#replies = this.#newReplies(view);
     this.journal = new SlotJournal(
-      server,
+      (message) => server.log.cluster.warning(message),
       keeper,
       this.shard,
       health,

@@ -11,6 +11,8 @@ import type { NodeFacts } from "../topology/node_facts.ts";
 import type { Identity } from "./identity.ts";
 import { identify } from "./meeting.ts";
 
+type DuplicateCheckHost = Pick<Server, "config" | "lifecycle">;
+
 /** A node that has moved waits this long if its former address drops packets. */
 const SILENCE_MS = 200;
 /** A process that has a lease and accepts the connection is probably just busy. */
@@ -18,11 +20,15 @@ const BUSY_MS = 5000;
 
 /** Asks who runs at a registered address, and ends this process if it is the second one. */
 export class DuplicateCheck {
-  readonly #server: Server;
+  readonly #server: DuplicateCheckHost;
   readonly #identity: Identity;
   readonly #port: ClusterPort;
 
-  constructor(server: Server, identity: Identity, port: ClusterPort) {
+  constructor(
+    server: DuplicateCheckHost,
+    identity: Identity,
+    port: ClusterPort,
+  ) {
     this.#server = server;
     this.#identity = identity;
     this.#port = port;
@@ -52,7 +58,7 @@ export class DuplicateCheck {
 
 /** Tells the operator why this process does not run. */
 export function duplicateText(
-  server: Server,
+  server: DuplicateCheckHost,
   node: string,
   other?: NodeFacts,
 ): string {

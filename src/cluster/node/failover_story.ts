@@ -44,7 +44,7 @@ export function abortedText(reason: GiveUpReason): string {
   return `Failover aborted: ${reason}${ADVICE[reason] ?? ""}`;
 }
 
-/** See the top of the file. */
+/** Logs each step of a failover with its elapsed time. */
 export class FailoverStory {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #log: { notice(text: string): void; warning(text: string): void };

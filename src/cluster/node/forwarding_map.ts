@@ -5,7 +5,7 @@ import { NOBODY } from "../forwarding/plan.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../topology/view.ts";
 
-/** See the top of the file. */
+/** Returns the leader of each slot, and the health of the nodes. */
 export function forwardingMap(view: ClusterView): ClusterMap {
   const shards = view.shards.map(({ id, master, replicas }): MappedShard => ({
     id,

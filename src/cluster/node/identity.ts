@@ -28,7 +28,7 @@ export class IdentityError extends Error {
 
 const FORMAT = 1;
 
-/** See the top of the file. */
+/** The node's IDs, and the locked file that holds them. */
 export class Identity {
   readonly #files: Files;
   readonly #path: string;

@@ -21,11 +21,13 @@ import type { Identity, Ids } from "./identity.ts";
 import type { StoreMirror, Swap } from "../metadata_store/store_mirror.ts";
 import type { Server } from "../../server/server.ts";
 
+type MembershipHost = Pick<Server, "log" | "random">;
+
 const RETRY_MS = 1000;
 
 /** Follows the document of this node's cluster, and restores it when the store has lost it. */
 export class Membership {
-  readonly #server: Server;
+  readonly #server: MembershipHost;
   readonly #identity: Identity;
   readonly #mirror: StoreMirror;
   readonly #onMoved: () => void;
@@ -44,7 +46,7 @@ export class Membership {
    * @param onMoved is called when the node has entered another cluster, before the client that asked knows
    */
   constructor(
-    server: Server,
+    server: MembershipHost,
     identity: Identity,
     mirror: StoreMirror,
     remembered: ClusterDocument | undefined,

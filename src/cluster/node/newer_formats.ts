@@ -3,10 +3,10 @@
  * does not read. A node meets them when it is downgraded, or is started with an old program.
  */
 
+import { jsonObject } from "../json_object.ts";
 import type { StoreMirror } from "../metadata_store/store_mirror.ts";
 import {
   FORMATS,
-  memberOf,
   newerFormatOf,
   newerFormatText,
 } from "../topology/formats.ts";
@@ -48,7 +48,7 @@ export class NewerFormats {
 function problemOf(key: string, value: string): string | undefined {
   if (key.startsWith(CLUSTER_PREFIX)) return newerFormatOf("document", value);
   if (key.startsWith(SHARD_PREFIX)) {
-    const journal = memberOf(value, "journal");
+    const { journal } = jsonObject(value);
     return newerFormatOf("record", value) ??
       (typeof journal === "string"
         ? newerFormatOf("journal", journal)

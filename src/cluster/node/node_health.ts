@@ -15,6 +15,8 @@ import type { ViewKeeper } from "./view_keeper.ts";
 import { optionsOf } from "../options.ts";
 import { Replication } from "../../replication/node/replication.ts";
 
+type HealthHost = Pick<Server, "clock" | "config" | "get" | "log">;
+
 /** Whether the cluster's store answers this node, and takes changes. */
 export type StoreState = "available" | "unreachable" | "unwritable";
 
@@ -47,7 +49,7 @@ export class NodeHealth {
   isOutage = false;
   /** Why this release cannot read the cluster's state, if a later one has written it. */
   formatProblem: string | undefined = undefined;
-  readonly #server: Server;
+  readonly #server: HealthHost;
   readonly #keeper: ViewKeeper;
   readonly #store: Store;
   readonly #shard: () => ShardHealth;
@@ -65,7 +67,7 @@ export class NodeHealth {
 
   /** @param onFormatProblem is called when `formatProblem` has changed */
   constructor(
-    server: Server,
+    server: HealthHost,
     keeper: ViewKeeper,
     store: Store,
     shard: () => ShardHealth,

@@ -14,6 +14,8 @@ import { identify } from "./meeting.ts";
 import type { Server } from "../../server/server.ts";
 import type { ClusterPort } from "../bus/node/cluster_port.ts";
 
+type PeerCheckHost = Pick<Server, "clock" | "config" | "log">;
+
 /** The result of one attempt, and a sentence about it for the log. */
 interface Finding {
   readonly state: "ok" | "unreachable" | "rejected" | "other-store" | "unknown";
@@ -31,7 +33,7 @@ const SHARED_STORE =
 
 /** The states of the peers, and the attempts to reach those that have not passed. */
 export class PeerCheck {
-  readonly #server: Server;
+  readonly #server: PeerCheckHost;
   readonly #store: Store;
   readonly #port: ClusterPort;
   /** By address, in the order of the option. */
@@ -39,7 +41,7 @@ export class PeerCheck {
   readonly #timers = new Set<ReturnType<typeof setTimeout>>();
   #isClosed = false;
 
-  constructor(server: Server, store: Store, port: ClusterPort) {
+  constructor(server: PeerCheckHost, store: Store, port: ClusterPort) {
     this.#server = server;
     this.#store = store;
     this.#port = port;

@@ -12,7 +12,7 @@ const FOLDER = "processes";
 /** Files of so many processes that were killed stay; then they are removed. */
 const ENDED_MAX = 200;
 
-/** See the top of the file. */
+/** Holds this process's lock files, and tests those of other processes. */
 export class ProcessLocks {
   readonly #files: Files;
   readonly #folder: string;

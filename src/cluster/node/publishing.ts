@@ -10,6 +10,8 @@ import type { ClusterView } from "../topology/view.ts";
 import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
 
+type PublishingHost = Pick<Server, "config" | "pubsub">;
+
 /** Sends published messages to the other nodes, and delivers theirs. */
 export class Publishing {
   readonly #broadcasts: Broadcasts;
@@ -17,7 +19,7 @@ export class Publishing {
   #all: readonly string[] = [];
   #ofShard: readonly string[] = [];
 
-  constructor(server: Server, links: Links) {
+  constructor(server: PublishingHost, links: Links) {
     const { pubsub } = server;
     this.#broadcasts = new Broadcasts(
       links,

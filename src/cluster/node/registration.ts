@@ -13,6 +13,7 @@
  * So a process exits only on proof of another, which a restored store cannot give.
  */
 
+import { sleep } from "../../base/sleep.ts";
 import {
   type Entry,
   type Lease,
@@ -107,7 +108,7 @@ export class Registration {
         await this.#live();
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
       }
     }
     this.#isWriting = false;

@@ -18,7 +18,7 @@ import type { SavedCopy } from "../election/held_copy.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 
-/** See the top of the file. */
+/** The contents of `nodes.conf.shard`. */
 export interface ShardNotes {
   readonly shard: string;
   readonly saved: SavedCopy;
@@ -39,7 +39,7 @@ export interface ShardNotes {
 
 const FORMAT = 1;
 
-/** See the top of the file. */
+/** Reads and writes `nodes.conf.shard`. */
 export class ShardFile {
   readonly #files: Files;
   readonly #path: string;

@@ -130,7 +130,7 @@ const HEARTBEAT_MARGIN_MS = 3;
 
 const NOBODY: MasterAddress = { host: "", port: 0 };
 
-/** See the top of the file. */
+/** Feeds events to the shard's state machine, and carries out its actions. */
 export class ShardRunner {
   readonly #parts: ShardRunnerParts;
   readonly #member: ShardMember;

@@ -13,6 +13,8 @@ import type { Routing } from "./routing.ts";
 import type { CommandMeter } from "../../server/execution/accounting.ts";
 import { optionsOf } from "../options.ts";
 
+type SlotUsageHost = Pick<Server, "config" | "core">;
+
 /** Bytes of `*1 $5 multi`, which nobody counted when it came. */
 const MULTI_BYTES = 15;
 
@@ -28,7 +30,7 @@ export interface SlotFigures {
 
 /** Counts CPU time and network bytes per slot. */
 export class SlotUsage implements CommandMeter {
-  readonly #server: Server;
+  readonly #server: SlotUsageHost;
   readonly #routing: Routing;
   readonly #microseconds = new Float64Array(SLOT_COUNT);
   readonly #bytesIn = new Float64Array(SLOT_COUNT);
@@ -36,7 +38,7 @@ export class SlotUsage implements CommandMeter {
   /** There are figures. */
   #isUsed = false;
 
-  constructor(server: Server, routing: Routing) {
+  constructor(server: SlotUsageHost, routing: Routing) {
     this.#server = server;
     this.#routing = routing;
   }

@@ -6,9 +6,11 @@ import type { Server } from "../../server/server.ts";
 import type { ViewKeeper } from "./view_keeper.ts";
 import { optionsOf } from "../options.ts";
 
+type CompactionHost = Pick<Server, "config" | "log">;
+
 /** Of the nodes that run, the one with the lowest id compacts the store. */
 export function newCompactor(
-  server: Server,
+  server: CompactionHost,
   store: Store,
   keeper: ViewKeeper,
 ): StoreCompactor {

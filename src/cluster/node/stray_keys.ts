@@ -3,6 +3,7 @@
  * left when another node claims their slot. Those that nobody asks for are deleted.
  */
 
+import { sleep } from "../../base/sleep.ts";
 import type { TrimFigures } from "../topology/texts.ts";
 import { type ClusterView, isElsewhere } from "../topology/view.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
@@ -64,7 +65,7 @@ export class StrayKeys {
     while (loaded.length > 0 && this.#node.view.isMaster && !this.#isClosed) {
       if (this.#node.shard.isLeading && await this.#adoptSome(loaded)) break;
       const pauseMs = this.#node.shard.isLeading ? RETRY_MS : LEAD_MS;
-      await new Promise((resolve) => setTimeout(resolve, pauseMs));
+      await sleep(pauseMs);
     }
     this.#isAdopted = true;
     // A replica may just lack its master's last deletions.
@@ -136,7 +137,7 @@ export class StrayKeys {
       !this.#moves.isArriving(slot) && isElsewhere(this.#node.view, slot)
     );
     while (slots.length > 0 && !await this.#adoptSome(slots)) {
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      await sleep(RETRY_MS);
       if (!this.#node.shard.isLeading || this.#isClosed) return;
     }
     // Some may have begun to come here meanwhile.

@@ -36,6 +36,11 @@ import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 
+type ViewHost = Pick<
+  Server,
+  "clock" | "config" | "files" | "lifecycle" | "log" | "random"
+>;
+
 /** Time for which a node that has left is remembered, as in Redis. */
 const FORGOTTEN_MS = 60_000;
 /**
@@ -52,7 +57,7 @@ export class ViewKeeper {
   readonly membership: Membership;
   /** Hears of all keys that change in the store, before any view does. */
   onKeys: (keys: readonly string[]) => void = () => {};
-  readonly #server: Server;
+  readonly #server: ViewHost;
   /** The cluster bus keeps its port when the one for clients changes. */
   readonly #busPort: number;
   readonly #registration: Registration;
@@ -78,7 +83,7 @@ export class ViewKeeper {
 
   /** @param onView is told of each view that takes the place of another */
   constructor(
-    server: Server,
+    server: ViewHost,
     identity: Identity,
     store: Store,
     onView: (view: ClusterView, before: ClusterView) => void,

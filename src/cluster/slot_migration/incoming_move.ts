@@ -10,7 +10,7 @@ interface Received {
   readonly offset: number;
 }
 
-/** See the top of the file. */
+/** The state machine of one slot migration at its target. */
 export class IncomingMove {
   readonly attempt: Attempt;
   readonly slots: readonly number[];

@@ -38,7 +38,7 @@ const RECOVERY = 10;
 const PATIENCE_MS = 2000;
 const PAUSES_MAX = 10;
 
-/** See the top of the file. */
+/** The state machine of one slot migration at its source. */
 export class OutgoingMove {
   readonly move: string;
   readonly slots: readonly number[];

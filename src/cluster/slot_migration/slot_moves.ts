@@ -24,7 +24,7 @@ import {
 import { OutgoingMove } from "./outgoing_move.ts";
 import { MoveState } from "./state.ts";
 
-/** See the top of the file. */
+/** The state machine of all slot migrations of one leadership. */
 export class SlotMoves {
   readonly #state: MoveState;
   #outgoing: readonly OutgoingMove[] = [];

@@ -10,7 +10,7 @@ import type {
 } from "./events.ts";
 import type { MoveMessage } from "./messages.ts";
 
-/** See the top of the file. */
+/** The slot table, leaders and pending actions that a leader's migrations share. */
 export class MoveState extends Decisions<MoveAction> {
   readonly settings: MoveSettings;
   /** End of this leader's log, and how much of it is committed. */

@@ -39,7 +39,7 @@ export interface Shard {
   readonly wantsReplicas: boolean;
 }
 
-/** See the top of the file. */
+/** The cluster's topology, as the store has it. */
 export interface ClusterDocument {
   /** How often it was changed, so that of two copies the newer one can be told. */
   readonly changes: number;

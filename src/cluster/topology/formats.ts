@@ -5,6 +5,7 @@
  */
 
 import { AIKV_VERSION } from "../../base/version.ts";
+import { jsonObject } from "../json_object.ts";
 import type { NodeFacts } from "./node_facts.ts";
 
 /** The highest version of each format, by its name; an absent name counts as 0. */
@@ -97,16 +98,7 @@ export function newerFormatOf(
 ): string | undefined {
   // All releases write the format first, and documents are too long to parse twice.
   const version = Number(
-    /^\{"format":(\d+)[,}]/.exec(json)?.[1] ?? memberOf(json, "format"),
+    /^\{"format":(\d+)[,}]/.exec(json)?.[1] ?? jsonObject(json).format,
   );
   return version > FORMATS[name] ? newerFormatText(name, version) : undefined;
-}
-
-/** A member of a JSON object; undefined if the text is not JSON. */
-export function memberOf(json: string, name: string): unknown {
-  try {
-    return Object(JSON.parse(json))[name];
-  } catch {
-    return undefined;
-  }
 }

@@ -1,6 +1,8 @@
 /** Facts that each node publishes of itself in the store: where others reach it. */
 
-/** See the top of the file. */
+import { jsonObject } from "../json_object.ts";
+
+/** A node's addresses, release and preferences, as it publishes them. */
 export interface NodeFacts {
   /** Address for clients and nodes; empty as long as nobody has met it. */
   readonly ip: string;
@@ -27,7 +29,7 @@ export interface NodeFacts {
   readonly run: string;
   /** The run of a second process with this node's ID, which must exit; empty if there was none. */
   readonly fencedRun: string;
-  /** Its version of AiKv. Empty for a release that does not publish it, as the next. */
+  /** Its version of AiKv. Empty until it has registered, as the next. */
   readonly release: string;
   /** The formats that it reads (formats.ts). */
   readonly formats: string;
@@ -55,20 +57,12 @@ export const UNKNOWN_FACTS: NodeFacts = {
 
 /** Reads what a node has published; what is missing or of another type is as unknown. */
 export function parseFacts(text: string): NodeFacts {
-  const known = new Map(Object.entries(objectOf(text)));
+  const known = jsonObject(text);
   const entries = Object.entries(UNKNOWN_FACTS).map(([name, unknown]) => {
-    const value = known.get(name);
+    const value = known[name];
     return [name, typeof value === typeof unknown ? value : unknown];
   });
   return Object.fromEntries(entries) as NodeFacts;
-}
-
-function objectOf(text: string): object {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
 }
 
 /** The facts as the store keeps them. */

@@ -47,7 +47,7 @@ interface Kept {
   readonly madeMs: number;
 }
 
-/** See the top of the file. */
+/** Caches the encoded replies of `CLUSTER SLOTS` and related commands for one view. */
 export class ReadyReplies {
   readonly #view: ClusterView;
   readonly #figures: PassingFigures;

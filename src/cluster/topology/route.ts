@@ -42,7 +42,7 @@ export interface DownRights {
   readonly channels: boolean;
 }
 
-/** See the top of the file. */
+/** The outcome of routing a command. */
 export type Route =
   | { readonly kind: "here"; readonly slot: number }
   | {

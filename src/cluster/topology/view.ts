@@ -69,7 +69,7 @@ export interface ShardView {
   readonly importing: ReadonlyMap<number, string>;
 }
 
-/** See the top of the file. */
+/** An immutable snapshot of the cluster's shards, slots and node health. */
 export class ClusterView {
   /** Id of the node whose view it is. */
   readonly me: string;

@@ -7,11 +7,13 @@ import type { Server } from "../../../server/server.ts";
 import type { Secrets } from "../greeting.ts";
 import { NODE_USER, nodePassword } from "../node_login.ts";
 
+type NodeLoginHost = Pick<Server, "access" | "renamed" | "table">;
+
 /** Accepts the passwords of both secrets, and presents that of the first. */
 export class NodeLogin {
   readonly #secrets: Secrets;
 
-  constructor({ access, renamed, table }: Server, secrets: Secrets) {
+  constructor({ access, renamed, table }: NodeLoginHost, secrets: Secrets) {
     this.#secrets = secrets;
     // This creates the secret's file, without which `aikv-cluster` is an ordinary client.
     if (table.renamed.size > 0) this.#passwords();

@@ -38,7 +38,7 @@ const SILENCE_MS_MAX = 60_000;
 const TOKEN_IS_OLD =
   /invalid auth token|revision of auth store is old|user name is empty/;
 
-/** See the top of the file. */
+/** Sends requests to etcd, and fails over between its members. */
 export class EtcdClient {
   #http: HttpClient;
   readonly #settings: EtcdSettings;

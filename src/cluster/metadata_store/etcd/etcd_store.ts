@@ -24,7 +24,7 @@ import {
 const QUOTA_ADVICE =
   "etcd is over its quota: run etcdctl compact REVISION, etcdctl defrag --cluster and etcdctl alarm disarm";
 
-/** See the top of the file. */
+/** The cluster store on etcd's transactions, watches and leases. */
 export class EtcdStore implements Store {
   readonly history: EtcdHistory;
   readonly #client: EtcdClient;

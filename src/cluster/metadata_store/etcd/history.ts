@@ -6,7 +6,7 @@ import { StoreError, type StoreHistory } from "../store.ts";
 
 const ALL_KEYS = { key: encode("\0"), range_end: encode("\0") };
 
-/** See the top of the file. */
+/** Reads the revision of an etcd, and compacts its history. */
 export class EtcdHistory implements StoreHistory {
   readonly #ask: (path: string, message: EtcdMessage) => Promise<EtcdMessage>;
   readonly #keys: EtcdKeys;

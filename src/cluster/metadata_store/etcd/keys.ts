@@ -26,7 +26,7 @@ export function numberOf(value: unknown): number {
   return number;
 }
 
-/** See the top of the file. */
+/** Encodes and decodes keys for etcd. */
 export class EtcdKeys {
   readonly #root: string;
 

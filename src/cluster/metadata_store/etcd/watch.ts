@@ -9,7 +9,7 @@ import type { Change, Watch, Watcher } from "../store.ts";
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 4000;
 
-/** See the top of the file. */
+/** A watch that resumes from its last revision after a disconnection. */
 export class EtcdWatch implements Watch {
   readonly #client: EtcdClient;
   readonly #keys: EtcdKeys;

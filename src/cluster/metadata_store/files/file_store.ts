@@ -40,7 +40,7 @@ export interface FileStoreParts extends FolderParts {
   readonly setTimer?: SetTimer;
 }
 
-/** See the top of the file. */
+/** The cluster store on a log in a shared folder. */
 export class FileStore implements Store {
   readonly #path: string;
   readonly #files: Files;

@@ -19,7 +19,7 @@ interface Sight {
   readonly silentLooks: number;
 }
 
-/** See the top of the file. */
+/** Writes and reads the heartbeat files of leases. */
 export class Heartbeats {
   readonly #files: Files;
   readonly #folder: string;

@@ -21,7 +21,7 @@ import {
   type WishRecord,
 } from "./log_record.ts";
 
-/** See the top of the file. */
+/** Appends to one file of the log, and reads what others have appended. */
 export class LogFile {
   readonly #files: Files;
   readonly #path: string;

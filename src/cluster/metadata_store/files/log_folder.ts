@@ -40,7 +40,7 @@ export interface OpenLog {
   readonly records: readonly WishRecord[];
 }
 
-/** See the top of the file. Every method throws `FileError` or {@linkcode StoreError}. */
+/** Creates and opens the numbered files of the log. Every method throws `FileError` or {@linkcode StoreError}. */
 export class LogFolder {
   readonly #path: string;
   readonly #parts: FolderParts;

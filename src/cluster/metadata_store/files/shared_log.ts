@@ -30,7 +30,7 @@ interface Asked {
   isWritten: boolean;
 }
 
-/** See the top of the file. */
+/** Appends this process's proposals to the log, and applies those of all processes in order. */
 export class SharedLog {
   readonly #folder: LogFolder;
   readonly #random: Random;

@@ -51,7 +51,7 @@ export interface SlotGroup {
   readonly bytes: number;
 }
 
-/** See the top of the file. */
+/** Merges a snapshot of slots and their later writes into one ordered stream. */
 export class CopyStream
   implements SnapshotOutput, CommandOutput, Sink, BacklogReader {
   readonly format = "commands";

@@ -59,7 +59,7 @@ export class SlotTable {
   }
 }
 
-/** See the top of the file. */
+/** Buffers the writes to migrating slots until their snapshot has been sent. */
 export class HeldEffects implements BacklogReader {
   readonly slots: SlotTable;
   /** Bytes that have been taken. */

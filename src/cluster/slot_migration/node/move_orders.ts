@@ -5,6 +5,8 @@
  * the store, one at this side.
  */
 
+import { sleep } from "../../../base/sleep.ts";
+import { jsonObject } from "../../json_object.ts";
 import { inTime } from "../../metadata_store/confirmation.ts";
 import { parseRanges, rangesText } from "../../../base/slot_ranges.ts";
 import type { ShardView } from "../../topology/view.ts";
@@ -41,13 +43,7 @@ export function wishText({ move, slots, to }: Wish): string {
 
 /** Undefined if it is none. */
 export function parseWish(text: string): Wish | undefined {
-  let content: Readonly<Record<string, unknown>>;
-  try {
-    content = Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
-  const { move, slots, to } = content;
+  const { move, slots, to } = jsonObject(text);
   const ranges = parseRanges(String(slots));
   return ranges === undefined
     ? undefined
@@ -172,7 +168,7 @@ export class MoveOrders {
         this.#tasks.become(move, "moved");
         return false;
       } catch {
-        await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+        await sleep(RETRY_MS);
       }
     }
     this.#tasks.become(move, "cancelled", "Cancelled due to user request");

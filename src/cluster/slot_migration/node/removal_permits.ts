@@ -4,6 +4,7 @@
  * the owner is asked: it alone knows whether its journal has given the slot away.
  */
 
+import { sleep } from "../../../base/sleep.ts";
 import type { Attempt } from "../messages.ts";
 import { migrationTarget } from "../../topology/generations.ts";
 import { isElsewhere } from "../../topology/view.ts";
@@ -74,9 +75,7 @@ export class RemovalPermits {
       }
       await Promise.all([...byOwner].map(askOwner));
       if (![...left].some(isDue)) break;
-      await new Promise((resolve) =>
-        setTimeout(resolve, Math.min(pauseMs, RETRY_MS_MAX))
-      );
+      await sleep(Math.min(pauseMs, RETRY_MS_MAX));
     }
     for (const slot of slots) {
       if (this.#removals.get(slot) === removal) this.#removals.delete(slot);

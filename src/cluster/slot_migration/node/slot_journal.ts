@@ -27,7 +27,6 @@ import {
 import { newerFormatOf } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
-import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import type { ViewKeeper } from "../../node/view_keeper.ts";
 import type { LedShard, NodeShard } from "../../node/node_shard.ts";
@@ -52,7 +51,7 @@ const RETRY_MS = 200;
 
 /** Keeps the journal of the shard that this node leads, and the document, in step. */
 export class SlotJournal {
-  readonly #server: Server;
+  readonly #warn: (message: string) => void;
   readonly #keeper: ViewKeeper;
   readonly #shard: NodeShard;
   readonly #health: NodeHealth;
@@ -80,14 +79,14 @@ export class SlotJournal {
 
   /** @param onSettled is called when the journal and the document agree again */
   constructor(
-    server: Server,
+    warn: (message: string) => void,
     keeper: ViewKeeper,
     shard: NodeShard,
     health: NodeHealth,
     routing: Routing,
     onSettled: () => void,
   ) {
-    this.#server = server;
+    this.#warn = warn;
     this.#keeper = keeper;
     this.#shard = shard;
     this.#health = health;
@@ -190,7 +189,7 @@ export class SlotJournal {
     const { stored, content } = parseWithContent(text);
     const isOwnFormat = text !== "" && !newerFormatOf("journal", text);
     if (isOwnFormat && stored.kind === "damaged") {
-      this.#server.log.cluster.warning(
+      this.#warn(
         `Ignoring the corrupt slot journal in the shard's record: ${stored.problem}`,
       );
     }
