@@ -195,7 +195,7 @@ export const GREETING_BYTES_MAX = 512;
 /** The same afterwards; longer data flow in pieces. */
 export const LINK_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 /** Peers that are let in at the same time, before they have shown that they know the secret. */
-export const LINK_STRANGERS_MAX = 64;
+export const LINK_HANDSHAKES_MAX = 64;
 /** Messages that wait for a node; later ones are lost. */
 export const LINK_WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /** The same for messages of PUBLISH, unless `cluster-link-sendbuf-limit` is set. */

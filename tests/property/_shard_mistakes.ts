@@ -19,9 +19,9 @@ const CHANGES = `${SHARD}record_changes.ts`;
 const HELD_COPY = `${SHARD}held_copy.ts`;
 const EPOCHS = `${SHARD}epochs.ts`;
 const RECORD_CHECK = `${SHARD}record_check.ts`;
-const CANVASS = `${SHARD}canvass.ts`;
+const PRE_VOTE = `${SHARD}pre_vote.ts`;
 const CANDIDACY = `${SHARD}failover.ts`;
-const STORE = `${SHARD}store_dialogue.ts`;
+const STORE = `${SHARD}record_client.ts`;
 const PROCESS = "tests/property/_shard_process.ts";
 
 export const MISTAKES: readonly Mistake[] = [
@@ -110,8 +110,8 @@ export const MISTAKES: readonly Mistake[] = [
       "if (epochless) return",
     ], [
       LEADERSHIP,
-      "/** See the top of the file. */",
-      "const epochless = false;\n",
+      "export class Leadership {",
+      "const epochless = false;\nexport class Leadership {",
     ]],
   },
   {
@@ -232,7 +232,7 @@ export const MISTAKES: readonly Mistake[] = [
   },
   {
     rule: "R14b",
-    text: "a silent member is removed no sooner than others stand",
+    text: "a silent member is removed no sooner than others campaign",
     edits: [[
       CHANGES,
       "hasListened(sinceMs, failoverMs / 2)",
@@ -282,12 +282,12 @@ export const MISTAKES: readonly Mistake[] = [
   },
   {
     rule: "R16b",
-    text: "a node stands although one that it reaches hears the leader",
+    text: "a node campaigns although one that it reaches hears the leader",
     edits: [[CANDIDACY, "!this.#isLed(record.epoch)", "true"]],
   },
   {
     rule: "R16c",
-    text: "a node stands although it reaches fewer than min-in-sync",
+    text: "a node campaigns although it reaches fewer than min-in-sync",
     edits: [[
       CANDIDACY,
       "if (answers.size + 1 < settings.minInSync) return false;",
@@ -308,8 +308,8 @@ export const MISTAKES: readonly Mistake[] = [
     text: "a new leader begins with itself as the only member",
     edits: [[
       REPLICA,
-      "this.#stand(record, inSync);",
-      "this.#stand(record, [{ node: settings.node, copy: held.copy }]);",
+      "this.#campaign(record, inSync);",
+      "this.#campaign(record, [{ node: settings.node, copy: held.copy }]);",
     ]],
   },
   {
@@ -347,7 +347,7 @@ export const MISTAKES: readonly Mistake[] = [
     rule: "R22",
     text: "a copy whose node does not answer is taken for gone",
     edits: [[
-      CANVASS,
+      PRE_VOTE,
       "this.#gone.has(copy)",
       "(this.#gone.has(copy) || !this.answers.has(node))",
     ]],
@@ -355,7 +355,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R22",
     text: "an answer to an earlier question counts",
-    edits: [[CANVASS, "if (question !== this.#question) {", "if (false) {"]],
+    edits: [[PRE_VOTE, "if (question !== this.#question) {", "if (false) {"]],
   },
   {
     rule: "R22",

@@ -1,13 +1,13 @@
 /** Timeouts that ran on the wall clock ended at once, or never, when it stepped. */
 
 import { strict as assert } from "node:assert";
-import { AttendanceList } from "../../src/cluster/node/attendance.ts";
+import { LivenessTracker } from "../../src/cluster/node/liveness.ts";
 import { simulate } from "../_support/simulation/mod.ts";
 
 const DAY_MS = 86_400_000;
 
 Deno.test("a missing node fails after its timeout, whatever the wall clock does", () => {
-  const list = new AttendanceList();
+  const list = new LivenessTracker();
   const healthAt = (monotonicMs, nowMs) => {
     list.note(new Set(), ["node"], {
       nowMs: () => nowMs,

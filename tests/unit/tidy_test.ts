@@ -155,9 +155,9 @@ Deno.test("commands are told apart by their traits, not by their names", () => {
 
 /** Their tables have a small bound, or are rarely used. */
 const SMALL_TABLE_FILES = [
-  "src/cluster/bus/strangers.ts",
+  "src/cluster/bus/pending_handshakes.ts",
   "src/cluster/node/delta_store.ts",
-  "src/cluster/node/neighbours.ts",
+  "src/cluster/node/cluster_bus.ts",
   "src/cluster/slot_migration/node/stored_orders.ts",
   "src/cluster/topology/route.ts",
   "src/core/record_segments.ts",

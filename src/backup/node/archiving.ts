@@ -132,12 +132,12 @@ export class Archiving {
 
   /** Empty outside a cluster. */
   get clusterId(): string {
-    return this.#cluster?.node?.keeper.membership.cluster ?? "";
+    return this.#cluster?.node?.tracker.membership.cluster ?? "";
   }
 
   /** Whether this is the cluster of an ID, or has absorbed it. Adding a node can change the ID. */
   continuesCluster(id: string): boolean {
-    const mirror = this.#cluster?.node?.keeper.mirror;
+    const mirror = this.#cluster?.node?.tracker.mirror;
     if (mirror === undefined) return false;
     const ids = new Set([id]);
     for (const one of ids) {

@@ -2,7 +2,7 @@
 
 import { decodeText, fromText } from "../../base/byte_string.ts";
 import { FrameError } from "./frame_reader.ts";
-import type { Identity } from "./greeting.ts";
+import type { Identity } from "./handshake.ts";
 import type { Links } from "./links.ts";
 
 /**

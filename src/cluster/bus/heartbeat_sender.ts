@@ -1,5 +1,5 @@
 /**
- * The heartbeat thread. It is a watchdog of the executing thread: while the pulse of
+ * The heartbeat thread. It is a watchdog of the executing thread: while the progress counter of
  * that is overdue, it tells the other nodes of the shard that this node is busy and not
  * dead, up to a limit. Decision 0036 says why nothing else rests on that.
  *
@@ -13,9 +13,9 @@ import type {
   Network,
   Random,
 } from "../../base/interfaces.ts";
-import type { Identity } from "./greeting.ts";
+import type { Identity } from "./handshake.ts";
 import { Links } from "./links.ts";
-import { Pulse } from "./pulse.ts";
+import { ProgressCounter } from "./progress_counter.ts";
 
 /** Name of the question that is a heartbeat; its text is a {@linkcode BusyHeartbeat} as JSON. */
 export const BUSY_QUESTION = "busy";
@@ -35,8 +35,8 @@ export interface HeartbeatPlan {
   readonly secret: Uint8Array;
   /** Cluster ports of the shard's other nodes, by their names. */
   readonly targets: ReadonlyMap<string, ConnectTarget>;
-  /** The memory of the {@linkcode Pulse}, and the longest time between its beats. */
-  readonly pulse: SharedArrayBuffer;
+  /** The memory of the {@linkcode ProgressCounter}, and the longest time between its beats. */
+  readonly progress: SharedArrayBuffer;
   readonly beatMs: number;
   /** Time between two heartbeats. The first is sent when a beat is half of that late. */
   readonly intervalMs: number;
@@ -71,7 +71,7 @@ export class HeartbeatSender {
   readonly #parts: HeartbeatSenderParts;
   #plan: HeartbeatPlan;
   #links: Links;
-  readonly #pulse: Pulse;
+  readonly #progress: ProgressCounter;
   /** The count of the latest beat that was seen, and when the next one is due. */
   #beatCount: number | undefined = undefined;
   #dueMs = 0;
@@ -81,7 +81,7 @@ export class HeartbeatSender {
     this.#parts = parts;
     this.#plan = plan;
     this.#links = this.#newLinks(plan.self);
-    this.#pulse = new Pulse(plan.pulse);
+    this.#progress = new ProgressCounter(plan.progress);
     parts.line.listen((message) => this.#adopt(message as HeartbeatPlan));
     this.#adopt(plan);
   }
@@ -128,10 +128,10 @@ export class HeartbeatSender {
     let blockingMs = mayBlock && isLinked
       ? Math.min(BLOCKING_MS_MAX, linkTimeoutMs * BLOCKING_SHARE)
       : 0;
-    let pauseMs = this.#feelPulse();
+    let pauseMs = this.#checkProgress();
     while (pauseMs !== undefined && pauseMs < blockingMs) {
-      blockingMs = this.#pulse.sleep(pauseMs) ? blockingMs - pauseMs : 0;
-      pauseMs = this.#feelPulse();
+      blockingMs = this.#progress.sleep(pauseMs) ? blockingMs - pauseMs : 0;
+      pauseMs = this.#checkProgress();
     }
     this.#timer = setTimeout(this.#onTimer, pauseMs ?? intervalMs);
     if (pauseMs !== undefined) return;
@@ -141,12 +141,12 @@ export class HeartbeatSender {
   readonly #onTimer = (): void => this.#check(this.#parts.mayBlock === true);
 
   /** The time until the next beat is overdue; undefined if there was none since the last look. */
-  #feelPulse(): number | undefined {
-    const { count } = this.#pulse;
+  #checkProgress(): number | undefined {
+    const { count } = this.#progress;
     if (count === this.#beatCount) return undefined;
     const { clock } = this.#parts;
     const { beatMs, intervalMs } = this.#plan;
-    const leftMs = beatMs - this.#pulse.ageMs(clock.nowMs(), beatMs);
+    const leftMs = beatMs - this.#progress.ageMs(clock.nowMs(), beatMs);
     this.#beatCount = count;
     this.#dueMs = clock.monotonicMs() + leftMs;
     return leftMs + intervalMs / 2;
@@ -154,7 +154,7 @@ export class HeartbeatSender {
 
   #report(lateMs: number): void {
     const { self: { node }, targets, beatMs, limitMs } = this.#plan;
-    if (lateMs <= 0 || lateMs > limitMs || this.#pulse.isMuted) return;
+    if (lateMs <= 0 || lateMs > limitMs || this.#progress.isMuted) return;
     // The stall began between the last beat and the one that is late.
     const stalledMs = Math.round(lateMs + beatMs / 2);
     const heartbeat: BusyHeartbeat = { node, stalledMs, limitMs };

@@ -5,7 +5,7 @@ import type { Clock } from "../../base/interfaces.ts";
 import { LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
 import type { Frame } from "./frame_reader.ts";
 import type { Part } from "../../base/resp/encoder.ts";
-import type { Identity, Purpose } from "./greeting.ts";
+import type { Identity, Purpose } from "./handshake.ts";
 import type { Wire, WireEvents } from "./wire.ts";
 
 /** Receives the messages of a link. */
@@ -122,8 +122,8 @@ export class Link implements WireEvents {
     this.#wire.trim();
     if (this.#isHeard) this.heardMs = nowMs;
     this.#isHeard = false;
-    const patienceMs = Math.max(timeoutMs, LATE * this.#promisedMs);
-    if (nowMs - this.heardMs > patienceMs) {
+    const limitMs = Math.max(timeoutMs, LATE * this.#promisedMs);
+    if (nowMs - this.heardMs > limitMs) {
       this.lose(`no data received for ${Math.round(nowMs - this.heardMs)} ms`);
     } else if (this.isOutgoing && this.pingedMs === undefined) {
       this.pingedMs = nowMs;

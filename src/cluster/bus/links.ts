@@ -17,13 +17,13 @@ import {
   AnotherNode,
   ANYBODY,
   type Caller,
-  GreetingError,
-  type GreetingParts,
+  HandshakeError,
+  type HandshakeParts,
   type Identity,
   introduce,
   NewerPeer,
   type Purpose,
-} from "./greeting.ts";
+} from "./handshake.ts";
 import { CHECK_MS_MAX, Link, type LinkEvents } from "./link.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import { frameOf } from "../../base/resp/encoder.ts";
@@ -32,7 +32,7 @@ import { memoryStreams } from "../../base/memory_stream.ts";
 import type { Outgoing } from "./outgoing.ts";
 import { type FlowUse, Peer } from "./peer.ts";
 import { answer, type Answerer, Questions } from "./questions.ts";
-import { Strangers } from "./strangers.ts";
+import { PendingHandshakes } from "./pending_handshakes.ts";
 import { Wire } from "./wire.ts";
 
 /** Looks for signs of life in the time in which a link without any is given up. */
@@ -44,7 +44,7 @@ const EARLY_SHARE = 1 / 20;
 const OUTDATED = "the node has an earlier cluster protocol";
 
 /** Dependencies of {@linkcode Links}. */
-export interface LinksParts extends GreetingParts {
+export interface LinksParts extends HandshakeParts {
   readonly clock: Clock;
   /** For periodic checks; the runtime's timers by default. */
   readonly setTimer?: SetTimer;
@@ -84,7 +84,7 @@ export class Links {
   readonly #incoming = new Map<string, Link>();
   /** Connections that wait for their process to be registered, by node and purpose. */
   readonly #held = new Map<string, [Wire, Identity, Purpose]>();
-  readonly #strangers: Strangers;
+  readonly #handshakes: PendingHandshakes;
   readonly #receivers = new Map<string, Receiver>();
   readonly #answerers = new Map<string, Answerer>();
   readonly #acceptors = new Map<string, FlowAcceptor>();
@@ -94,7 +94,7 @@ export class Links {
 
   constructor(parts: LinksParts) {
     this.#parts = parts;
-    this.#strangers = new Strangers(
+    this.#handshakes = new PendingHandshakes(
       parts,
       (wire, { purpose, ...peer }) => this.#welcome(wire, peer, purpose),
     );
@@ -130,7 +130,7 @@ export class Links {
   }
 
   /** Asks whoever it is at the other end of a connection, which is closed then. */
-  async askStranger(
+  async askUnknownNode(
     stream: Stream,
     question: string,
     text: string,
@@ -142,7 +142,7 @@ export class Links {
       onSent: () => {},
       onLost: (reason) => questions.close(reason),
     };
-    const link = await this.#greet(
+    const link = await this.#handshake(
       stream,
       "question",
       ANYBODY,
@@ -292,7 +292,7 @@ export class Links {
     this.#closeHeld();
     this.keep([]);
     for (const link of [...this.#incoming.values()]) link.lose("shutting down");
-    this.#strangers.close();
+    this.#handshakes.close();
   }
 
   // ---------------------------------------------------------- links of our own
@@ -305,10 +305,10 @@ export class Links {
     peer: Peer,
   ): Promise<Link> {
     try {
-      if (this.#isRefused(node, purpose)) throw new GreetingError(OUTDATED);
+      if (this.#isRefused(node, purpose)) throw new HandshakeError(OUTDATED);
       const stream = await this.#connect(node);
       const timeoutMs = Math.max(this.#parts.timeoutMs(), HANDSHAKE_MS_MIN);
-      const link = await this.#greet(
+      const link = await this.#handshake(
         stream,
         this.#parts.isAskingOnly ? "question" : purpose,
         node,
@@ -339,7 +339,7 @@ export class Links {
     return Promise.resolve(here);
   }
 
-  async #greet(
+  async #handshake(
     stream: Stream,
     purpose: Purpose,
     target: string,
@@ -361,7 +361,7 @@ export class Links {
       return this.#linkOf(wire, events, peer, purpose, true);
     } catch (error) {
       close();
-      throw isLate ? new GreetingError("handshake timed out") : error;
+      throw isLate ? new HandshakeError("handshake timed out") : error;
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", close);
@@ -384,7 +384,7 @@ export class Links {
 
   /** Takes a connection to this node's cluster port. */
   admit(stream: Stream): void {
-    this.#strangers.admit(stream);
+    this.#handshakes.admit(stream);
   }
 
   #welcome(wire: Wire, peer: Identity, purpose: Purpose): void {

@@ -10,7 +10,7 @@
 import { decodeText, fromBytes, fromText } from "../../base/byte_string.ts";
 import { type Frame, FrameError } from "./frame_reader.ts";
 import type { Part } from "../../base/resp/encoder.ts";
-import type { Identity } from "./greeting.ts";
+import type { Identity } from "./handshake.ts";
 
 /** Answers a question of another node. What it throws is told. */
 export type Answerer = (

@@ -82,7 +82,7 @@ export class Wire {
     }
     this.#events = events;
     this.#reader.bytesMax = bytesMax;
-    // Some may have come behind the last greeting.
+    // Some may have come behind the last frame of the handshake.
     this.#take(0);
   }
 

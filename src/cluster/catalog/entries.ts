@@ -171,11 +171,11 @@ export function parseEntry(text: string): CatalogEntry | undefined {
   const object = jsonObject(text);
   const { format, name, version, value } = object;
   const part = PART_NAMES.find((one) => one === object.part);
-  const isSound = format === CATALOG_FORMAT && part !== undefined &&
+  const isValid = format === CATALOG_FORMAT && part !== undefined &&
     typeof name === "string" && typeof version === "number" &&
     Number.isSafeInteger(version) &&
     (value === null || typeof value === "string");
-  if (!isSound) return undefined;
+  if (!isValid) return undefined;
   const { passwords, files, fileVersion, origin } = Object(object.history);
   const hasHistory =
     [passwords, files].every((marks) =>

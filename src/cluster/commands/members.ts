@@ -228,7 +228,7 @@ function preferredHandler(call: Call, cluster: ClusterNode): void {
   if (choice !== "yes" && choice !== "no") {
     return call.reply.error(errors.SYNTAX);
   }
-  cluster.keeper.prefer(choice === "yes");
+  cluster.tracker.prefer(choice === "yes");
   call.reply.ok();
 }
 
@@ -274,7 +274,7 @@ function readEpoch(call: Call): ClusterRequest | string {
 }
 
 function saveconfigHandler(call: Call, cluster: ClusterNode): void {
-  const { identity } = cluster.keeper;
+  const { identity } = cluster.tracker;
   const problem = identity.become(identity.ids);
   if (problem === undefined) call.reply.ok();
   else {

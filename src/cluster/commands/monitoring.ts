@@ -19,7 +19,7 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
     `cluster_shard_nodes_in_sync:${inSync.length}`,
     `cluster_store_state:${node.health.storeState}`,
     `cluster_node_name:${facts.nodename}`,
-    `cluster_peers:${node.neighbours.peerCheck.text}`,
+    `cluster_peers:${node.bus.peerCheck.text}`,
     ...consistencyLines(node),
     ...node.transactions.infoLines(),
     `cluster_node_formats:${facts.formats}`,
@@ -52,7 +52,7 @@ function consistencyLines(
 
 /** Why clients should be sent to another node, if there is a reason. */
 export function nodeUnreadiness(
-  { health, keeper, view }: ClusterNode,
+  { health, tracker, view }: ClusterNode,
 ): string | undefined {
   if (health.formatProblem) return health.formatProblem;
   const { isOk, me, myShard } = view;
@@ -60,7 +60,7 @@ export function nodeUnreadiness(
   if (health.isShardDown) return "this node's shard is down";
   // A rolling restart stops the master next, and only such a node can take over.
   if (!myShard.inSync.includes(me)) return "this node is not in sync";
-  return keeper.isRegistered
+  return tracker.isRegistered
     ? undefined
     : "this node is not registered in the cluster store";
 }

@@ -42,7 +42,7 @@ export const clusterSlotStats: CommandSpec = {
   handler: inCluster(slotStatsHandler),
 };
 
-/** Figures of a slot, by their names. */
+/** Metrics of a slot, by their names. */
 type Metrics = ReadonlyMap<string, number>;
 
 interface Row {
@@ -85,7 +85,7 @@ function enabledMetrics(call: Call): OptionalMetric[] {
   return OPTIONAL_METRICS.filter(({ bit }) => (bits & bit) !== 0);
 }
 
-/** Slots of this node's shard, with their figures. */
+/** Slots of this node's shard, with their metrics. */
 function rowsOf(call: Call, cluster: ClusterNode): Row[] {
   const counts = cluster.keys.countAll();
   const enabled = enabledMetrics(call);

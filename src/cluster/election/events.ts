@@ -25,12 +25,12 @@ export interface ShardSettings {
   readonly minInSync: number;
   /**
    * As `replica-priority`: of those that have the same the smallest leads. With 0 a
-   * replica does not stand for election by itself, as with `cluster-replica-no-failover`,
+   * replica does not campaign by itself, as with `cluster-replica-no-failover`,
    * unless nobody else has its data.
    */
   readonly priority: number;
   /**
-   * Its disk takes no writes. It hands over if it leads, and stands for election only
+   * Its disk takes no writes. It hands over if it leads, and campaigns only
    * if nobody else has its data.
    */
   readonly hasDiskError?: boolean;
@@ -219,7 +219,7 @@ export type ShardNote =
   | { readonly kind: "leader-heard" }
   /** It waits so much longer for a silent leader, as recent elections were needless. */
   | { readonly kind: "backs-off"; readonly delayMs: number }
-  | { readonly kind: "stands"; readonly epoch: number }
+  | { readonly kind: "campaigns"; readonly epoch: number }
   /** All listed copies are gone, and these nodes, which may have newer data, do not answer. */
   | { readonly kind: "awaits"; readonly nodes: readonly string[] }
   /** The leader asks to take a node out of the in-sync set. */
@@ -259,7 +259,7 @@ export type GiveUpReason =
   | "unloaded"
   | "disk-error";
 
-/** Reason why this node does not stand for election, or does not serve although it leads. */
+/** Reason why this node does not campaign, or does not serve although it leads. */
 export type Obstacle =
   /** The store does not answer, or has no record. */
   | { readonly kind: "store" }

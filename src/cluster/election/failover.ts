@@ -3,7 +3,7 @@
  * Elections that cannot help are left alone.
  */
 
-import type { Canvass } from "./canvass.ts";
+import type { PreVote } from "./pre_vote.ts";
 import { ElectionBackoff } from "./election_backoff.ts";
 import { comparePositions } from "./epochs.ts";
 import type { FailoverMode, Obstacle } from "./events.ts";
@@ -12,14 +12,14 @@ import type { Here } from "./messages.ts";
 import { isListed, type ShardRecord } from "./record.ts";
 import { chooseCopy, isIncomplete, isPreferred } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** Dependencies of a candidacy. */
 export interface CandidacyParts {
   readonly state: MemberState;
-  readonly store: StoreDialogue;
+  readonly store: RecordClient;
   readonly following: Following;
-  readonly canvass: Canvass;
+  readonly preVote: PreVote;
   /** Answer that this node would give. */
   here(): Here;
 }
@@ -81,8 +81,8 @@ export class Candidacy {
     return state.isPast(sinceMs + store.failoverMs);
   }
 
-  /** Whether to stand for election now, with a listed copy. */
-  mayStand(record: ShardRecord, mode: FailoverMode | undefined): boolean {
+  /** Whether to campaign now, with a listed copy. */
+  mayCampaign(record: ShardRecord, mode: FailoverMode | undefined): boolean {
     const { state, store } = this.#parts;
     if (record.epoch !== this.#opposed.epoch) {
       this.#opposed = { epoch: record.epoch, sinceMs: state.nowMs };
@@ -135,10 +135,10 @@ export class Candidacy {
   }
 
   #isUseful(record: ShardRecord, isWanted: boolean): boolean {
-    const { state, canvass, following: { aheadOfEpoch } } = this.#parts;
+    const { state, preVote, following: { aheadOfEpoch } } = this.#parts;
     const { settings } = state;
     if (!this.#isAsked(record)) return false;
-    const { answers } = canvass;
+    const { answers } = preVote;
     if (answers.size + 1 < settings.minInSync) return false; // R16c
     if (isWanted || aheadOfEpoch === record.epoch) return true; // R20
     return !this.#isBarred(record) &&
@@ -157,15 +157,15 @@ export class Candidacy {
 
   /** Whether another node may have everything, too. */
   #hasOtherCopy({ inSync }: ShardRecord): boolean {
-    const { state: { settings }, canvass } = this.#parts;
+    const { state: { settings }, preVote } = this.#parts;
     return inSync.some((one) =>
-      one.node !== settings.node && !canvass.isGone(one)
+      one.node !== settings.node && !preVote.isGone(one)
     );
   }
 
   /** Whether the store, and everyone who can be expected to, has answered. */
   #isAsked(record: ShardRecord): boolean {
-    const { state, store, canvass: { sinceMs, answers, nodes } } = this.#parts;
+    const { state, store, preVote: { sinceMs, answers, nodes } } = this.#parts;
     // So the outcome of a request will be known (R17).
     if (sinceMs === undefined || store.heardMs < sinceMs) return false;
     const isComplete = nodes.every((node) =>
@@ -177,8 +177,8 @@ export class Candidacy {
 
   /** Whether another node hears a leader. */
   #isLed(epoch: number): boolean {
-    const { store, canvass, state } = this.#parts;
-    return [...canvass.answers.values()].some(({ here: { leader }, cameMs }) =>
+    const { store, preVote, state } = this.#parts;
+    return [...preVote.answers.values()].some(({ here: { leader }, cameMs }) =>
       leader !== undefined && leader.epoch >= epoch &&
       !state.isPast(cameMs - leader.silentMs + store.failoverMs)
     );
@@ -186,10 +186,10 @@ export class Candidacy {
 
   /** Other listed copies that are to lead rather than this one. */
   #preferredCount(record: ShardRecord): number {
-    const { canvass, here, state: { settings } } = this.#parts;
+    const { preVote, here, state: { settings } } = this.#parts;
     const own = here();
-    return [...canvass.answers].filter(([name, { here: other }]) =>
-      // Those of no priority do not stand by themselves.
+    return [...preVote.answers].filter(([name, { here: other }]) =>
+      // Those of no priority do not campaign by themselves.
       isListed(record.inSync, other.copy) && other.priority !== 0 &&
       isPreferred(name, other, settings.node, own)
     ).length;
@@ -199,10 +199,10 @@ export class Candidacy {
 
   /** Whether to lead with a copy that is not listed, as all that are have gone (R22). */
   mayTakeOver(record: ShardRecord): boolean {
-    const { state, canvass } = this.#parts;
+    const { state, preVote } = this.#parts;
     const { settings, held } = state;
     const isDue = this.#isAsked(record) &&
-      record.inSync.every((one) => canvass.isGone(one));
+      record.inSync.every((one) => preVote.isGone(one));
     if (!isDue) {
       this.#aloneSinceMs = undefined;
       return false;
@@ -223,9 +223,9 @@ export class Candidacy {
 
   /** The copies of this node and of those that answer, except nodes of other shards. */
   get #copies(): ReadonlyMap<string, Here> {
-    const { state: { settings }, canvass, here } = this.#parts;
+    const { state: { settings }, preVote, here } = this.#parts;
     const copies = new Map([[settings.node, here()]]);
-    for (const [name, { here: other }] of canvass.answers) {
+    for (const [name, { here: other }] of preVote.answers) {
       const shard = other.record?.shard ?? settings.shard;
       if (shard === settings.shard) copies.set(name, other);
     }
@@ -233,7 +233,7 @@ export class Candidacy {
   }
 
   get #absent(): readonly string[] {
-    const { state: { settings }, canvass: { answers } } = this.#parts;
+    const { state: { settings }, preVote: { answers } } = this.#parts;
     return settings.others.filter((name) => !answers.has(name));
   }
 
@@ -259,7 +259,7 @@ export class Candidacy {
   /** Whether an operator's takeover would leave a better copy behind (R22). */
   hasBetter(record: ShardRecord): boolean | undefined {
     if (!this.#isAsked(record)) return undefined;
-    return [...this.#parts.canvass.answers.values()]
+    return [...this.#parts.preVote.answers.values()]
       .some(({ here }) => isListed(record.inSync, here.copy));
   }
 
@@ -287,16 +287,16 @@ export class Candidacy {
     return best;
   }
 
-  /** Why it does not stand although the record may be acted on, if that is going to last. */
+  /** Why it does not campaign although the record may be acted on, if that is going to last. */
   obstacle(record: ShardRecord): Obstacle | undefined {
-    const { canvass, state: { held, settings } } = this.#parts;
+    const { preVote, state: { held, settings } } = this.#parts;
     if (!this.hasEnded(record) && this.#isLed(record.epoch)) return undefined;
-    const { answers } = canvass;
+    const { answers } = preVote;
     if (!isListed(record.inSync, held.copy)) {
-      const nodes = record.inSync.filter((one) => !canvass.isGone(one))
+      const nodes = record.inSync.filter((one) => !preVote.isGone(one))
         .map(({ node }) => node);
       if (nodes.length === 0) return this.#recoveryObstacle(record);
-      // Otherwise it is for one of them to stand, or to say why not.
+      // Otherwise it is for one of them to campaign, or to say why not.
       const isAlone = !nodes.some((one) => answers.has(one));
       return isAlone
         ? { kind: "not-in-sync", nodes, best: this.best }

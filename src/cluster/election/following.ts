@@ -10,7 +10,7 @@ import { RetryInterval } from "../retry_interval.ts";
 import { EpochStarts } from "./epochs.ts";
 import type { Accept, Decline, Heartbeat, LeaderName } from "./messages.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** A replica asks for at most so many times T for its overload: writes wait meanwhile. */
 const ANNOUNCED_MAX = 4;
@@ -18,7 +18,7 @@ const ANNOUNCED_MAX = 4;
 /** The state machine of a replica's connection to its leader. */
 export class Following {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #newCopy: () => string;
   #phase: "idle" | "asking" | "loading" | "following" = "idle";
   /** Name of the latest attempt. */
@@ -42,7 +42,7 @@ export class Following {
   /** When a leader was last heard. */
   heardMs: number;
   /**
-   * The latest promise not to stand for election: to the leader of which epoch, and
+   * The latest promise not to campaign: to the leader of which epoch, and
    * since when (R11).
    */
   promised = { epoch: -1, sinceMs: -Infinity };
@@ -56,7 +56,7 @@ export class Following {
   /** @param newCopy gives a number that no other copy has */
   constructor(
     state: MemberState,
-    store: StoreDialogue,
+    store: RecordClient,
     newCopy: () => string,
   ) {
     this.#state = state;

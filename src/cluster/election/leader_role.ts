@@ -1,4 +1,4 @@
-/** Deeds of a leader: it serves clients, beats, takes replicas in and lets them go. */
+/** The behaviour of a leader: it serves clients, beats, takes replicas in and lets them go. */
 
 import type { Obstacle, Service, ShardEvent } from "./events.ts";
 import { Leadership } from "./leadership.ts";
@@ -13,7 +13,7 @@ import type {
 import { RecordChanges } from "./record_changes.ts";
 import type { RecordCheck } from "./record_check.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 const NO_SERVICE: Service = {
   executes: "nothing",
@@ -27,7 +27,7 @@ const EARLY_BEAT_SHARE = 0.8;
 /** A member's behaviour while it leads, for one epoch. It lasts as long as its epoch. */
 export class LeaderRole {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #check: RecordCheck;
   readonly #leadership: Leadership;
   readonly #changes: RecordChanges;
@@ -36,7 +36,7 @@ export class LeaderRole {
   /** When it last offered others to lead. */
   #offeredMs = -Infinity;
 
-  constructor(state: MemberState, store: StoreDialogue, check: RecordCheck) {
+  constructor(state: MemberState, store: RecordClient, check: RecordCheck) {
     this.#state = state;
     this.#store = store;
     this.#check = check;

@@ -14,7 +14,7 @@ import {
 } from "./record.ts";
 import { isProtected } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** By so much clocks may differ, as a share of the time that they measure. */
 const CLOCK_DRIFT_MAX = 0.05;
@@ -50,7 +50,7 @@ export class Leadership {
   /** Attempts by which the nodes follow. */
   readonly links = new Map<string, FollowerLink>();
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   /** All that this copy had when the epoch began. */
   readonly startOffset: number;
   /** Both sets, and the members besides this copy that they amount to. */
@@ -66,7 +66,7 @@ export class Leadership {
   /** The latest time at which it could answer. */
   #servedMs: number;
 
-  constructor(state: MemberState, store: StoreDialogue) {
+  constructor(state: MemberState, store: RecordClient) {
     this.#state = state;
     this.#store = store;
     this.epoch = this.record.epoch;

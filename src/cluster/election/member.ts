@@ -2,7 +2,7 @@
  * One process of a shard: who leads, who is in sync, when answers may leave. Events
  * go in, actions come out; it has no clock, no network and no store of its own.
  *
- *              ┌── canvassed, asks the store (R16) ──▶ candidate ──┐
+ *              ┌── pre-voted, asks the store (R16) ──▶ candidate ──┐
  *   follower ──┤                                          │        ├──▶ leader
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
@@ -32,7 +32,7 @@ import {
 import { RecordCheck } from "./record_check.ts";
 import { ReplicaRole } from "./replica_role.ts";
 import { MemberState } from "./state.ts";
-import { StoreDialogue } from "./store_dialogue.ts";
+import { RecordClient } from "./record_client.ts";
 
 /** Dependencies of a member. */
 export interface ShardMemberParts {
@@ -52,7 +52,7 @@ export interface ShardMemberParts {
 /** The state machine of elections and the in-sync set, for one process. */
 export class ShardMember {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #check: RecordCheck;
   readonly #outage: Outage;
   readonly #replica: ReplicaRole;
@@ -68,7 +68,7 @@ export class ShardMember {
   ) {
     const held = new HeldCopy(found, newCopy(), settings.isDurable);
     const state = new MemberState(settings, run, held, nowMs, pauses);
-    const store = new StoreDialogue(state, memory);
+    const store = new RecordClient(state, memory);
     const check = new RecordCheck(state, store);
     const here = () => this.#here("");
     this.#state = state;
@@ -213,7 +213,7 @@ export class ShardMember {
         const isOverruled = mode === "takeover" && this.#check.isInDoubt;
         if (this.#leader !== undefined && isOverruled) this.#stepDown();
         if (this.#leader !== undefined) this.#leader.offer(timeoutMs, target);
-        else this.#replica.wishFor(mode, timeoutMs);
+        else this.#replica.requestFailover(mode, timeoutMs);
       }
     }
   }
@@ -232,7 +232,7 @@ export class ShardMember {
   // ------------------------------------------------------------------- messages
 
   #receive(from: string, message: ShardMessage): void {
-    const { following, canvass } = this.#replica;
+    const { following, preVote } = this.#replica;
     const leader = this.#leader;
     switch (message.kind) {
       case "follow":
@@ -265,7 +265,7 @@ export class ShardMember {
         if (message.question === "") following.hurry(from);
         this.#check.note(from, message);
         this.#replica.compareWith(from, message);
-        return canvass.note(from, message);
+        return preVote.note(from, message);
       case "offer":
         return this.#replica.takeOffer(message);
       case "hand-over":
@@ -346,7 +346,7 @@ export class ShardMember {
     before: ShardRecord | undefined,
     lost: readonly ListedCopy[],
   ): void {
-    const { canvass, candidacy } = this.#replica;
+    const { preVote, candidacy } = this.#replica;
     const hasLostLeader = before !== undefined && candidacy.hasLost(before);
     if (hasLostLeader) candidacy.backoff.noteReplaced(before.leader?.run);
     this.#replica.end();
@@ -358,7 +358,7 @@ export class ShardMember {
     this.#leader = new LeaderRole(this.#state, this.#store, this.#check);
     if (hasLostLeader) this.#leader.doubt(before.leader?.node ?? "");
     this.#state.act({ kind: "lead", epoch, lost });
-    for (const to of canvass.nodes) this.#state.send(to, this.#here(""));
+    for (const to of preVote.nodes) this.#state.send(to, this.#here(""));
   }
 
   #stepDown(): void {

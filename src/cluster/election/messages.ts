@@ -23,7 +23,7 @@ export interface Follow {
   readonly position: Position;
 }
 
-/** Sent all the time. Whoever answers it promises not to stand for election for a time. */
+/** Sent all the time. Whoever answers it promises not to campaign for a time. */
 export interface Heartbeat {
   readonly kind: "heartbeat";
   readonly link: string;
@@ -61,7 +61,7 @@ export interface Decline extends Verdict {
   readonly epoch: number;
 }
 
-/** Speaks for one copy, and promises not to stand for election for a time (R7a, R11). */
+/** Speaks for one copy, and promises not to campaign for a time (R7a, R11). */
 export interface Acknowledgement {
   readonly kind: "ack";
   readonly link: string;

@@ -2,10 +2,10 @@
 
 import type { Obstacle } from "./events.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** An obstacle is reported when it has lasted so many times T. */
-const PATIENCE = 2;
+const DELAY_TIMEOUTS = 2;
 /** One that stays is reported again after so long. */
 const REPEAT_MS = 60_000;
 
@@ -14,14 +14,14 @@ export class Outage {
   /** The obstacle that was reported last, if there has been one ever since. */
   reported: Obstacle | undefined = undefined;
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   /** The present obstacle as text; empty if there is none. */
   #obstacle = "";
   /** When it began or was last reported, and how long after that the next report is due. */
   #sinceMs = 0;
   #delayMs = Infinity;
 
-  constructor(state: MemberState, store: StoreDialogue) {
+  constructor(state: MemberState, store: RecordClient) {
     this.#state = state;
     this.#store = store;
   }
@@ -33,7 +33,7 @@ export class Outage {
     if (text !== this.#obstacle) {
       this.#obstacle = text;
       this.#sinceMs = state.nowMs;
-      this.#delayMs = PATIENCE * this.#store.failoverMs;
+      this.#delayMs = DELAY_TIMEOUTS * this.#store.failoverMs;
     }
     if (obstacle === undefined) this.reported = undefined;
     if (obstacle === undefined) return;

@@ -87,7 +87,7 @@ export function compareRecords(
   return one.epoch - other.epoch || (one.version ?? 0) - (other.version ?? 0);
 }
 
-/** The record of a shard that nobody has led yet. The copy's node stands for election. */
+/** The record of a shard that nobody has led yet. The copy's node campaigns. */
 export function foundingState(
   first: ListedCopy,
   failoverMs: number,
@@ -139,7 +139,7 @@ export function parseRecord(text: string): ShardState | undefined {
     journal,
     recovery,
   } = jsonObject<ShardState & { format: unknown }>(text);
-  const isSound = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
+  const isValid = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
     (version === undefined || isCount(version)) &&
     (restored === undefined || typeof restored === "string") &&
@@ -147,7 +147,7 @@ export function parseRecord(text: string): ShardState | undefined {
     (recovery === undefined || isRecovery(recovery)) &&
     Array.isArray(inSync) && inSync.length > 0 &&
     inSync.every((one) => hasTexts(one, "node", "copy"));
-  if (!isSound) return undefined;
+  if (!isValid) return undefined;
   return {
     ...{ epoch, leader, inSync, failoverMs },
     ...version !== undefined && { version },

@@ -16,7 +16,7 @@ import {
 } from "./record.ts";
 import { SlowMembers } from "./slow_members.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** A member that promises, but gets no further for so many times T, is as good as silent. */
 const STANDSTILL = 4;
@@ -36,7 +36,7 @@ export class RecordChanges {
   /** The journal that the record is to have; undefined: the one that it has. */
   journal: string | undefined = undefined;
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #leadership: Leadership;
   readonly #slow: SlowMembers;
   #handover: Handover | undefined = undefined;
@@ -57,7 +57,7 @@ export class RecordChanges {
 
   constructor(
     state: MemberState,
-    store: StoreDialogue,
+    store: RecordClient,
     leadership: Leadership,
   ) {
     this.#state = state;
@@ -150,9 +150,9 @@ export class RecordChanges {
     if (this.#store.request !== undefined) return undefined; // R13a
     const { epoch, leader, inSync, failoverMs, restored } =
       this.#leadership.record;
-    const heir = this.#heir(inSync);
-    if (heir !== undefined) {
-      return { epoch: epoch + 1, leader: heir, inSync, failoverMs }; // R21
+    const successor = this.#successor(inSync);
+    if (successor !== undefined) {
+      return { epoch: epoch + 1, leader: successor, inSync, failoverMs }; // R21
     }
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;
@@ -185,7 +185,7 @@ export class RecordChanges {
   }
 
   /** The process that can take over at this moment. */
-  #heir(inSync: readonly ListedCopy[]): Process | undefined {
+  #successor(inSync: readonly ListedCopy[]): Process | undefined {
     if (this.#handover === undefined || !this.isHandingOver) return undefined;
     const { held: { offset, committedOffset }, nowMs } = this.#state;
     // All answers have left when everything is committed and promised.
@@ -194,14 +194,15 @@ export class RecordChanges {
       nowMs < this.#leadership.promisedMs;
     if (!isReady) return undefined;
     const { target } = this.#handover;
-    const heir = inSync.find(({ node }) => node === target);
-    const run = heir && this.#leadership.acknowledged.get(heir.copy)?.run;
+    const successor = inSync.find(({ node }) => node === target);
+    const run = successor &&
+      this.#leadership.acknowledged.get(successor.copy)?.run;
     return run === undefined ? undefined : { node: target, run };
   }
 
   // ------------------------------------------------------------------ the set
 
-  /** Half of T, so that members are removed before others stand (R14b). */
+  /** Half of T, so that members are removed before others campaign (R14b). */
   #silenceOf({ node, copy }: ListedCopy): RemovalReason | undefined {
     const { failoverMs } = this.#store;
     const one = this.#leadership.acknowledged.get(copy);

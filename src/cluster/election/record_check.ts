@@ -8,7 +8,7 @@
 import type { Here, KnownRecord, Where } from "./messages.ts";
 import { compareRecords, type ShardRecord } from "./record.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** A stall of so many times T is long enough for a restore of the store. */
 const LONG_STALL = 4;
@@ -22,7 +22,7 @@ export function isRecordCheck({ question }: Where | Here): boolean {
 /** Confirms a doubtful record with the shard's other nodes (R26, R27). */
 export class RecordCheck {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   /** When the node came back from an absence; undefined once the record is checked. */
   #returnedMs: number | undefined;
   /** When the latest long stall of the process ended. */
@@ -38,7 +38,7 @@ export class RecordCheck {
   /** The newest record that another node has said it knows. */
   #newest: KnownRecord | undefined = undefined;
 
-  constructor(state: MemberState, store: StoreDialogue) {
+  constructor(state: MemberState, store: RecordClient) {
     this.#state = state;
     this.#store = store;
     this.#returnedMs = store.known === undefined ? undefined : state.nowMs; // R27a

@@ -1,10 +1,9 @@
 /**
- * Deeds of a node that does not lead: it follows the leader, looks for one, or stands
- * for election.
+ * The behaviour of a node that does not lead: it follows the leader, looks for one, or campaigns.
  */
 
 import { Candidacy } from "./failover.ts";
-import { Canvass } from "./canvass.ts";
+import { PreVote } from "./pre_vote.ts";
 import { comparePositions, NO_POSITION } from "./epochs.ts";
 import type {
   FailoverMode,
@@ -18,10 +17,10 @@ import { isListed, type ListedCopy, type ShardRecord } from "./record.ts";
 import type { RecordCheck } from "./record_check.ts";
 import { afterRecovery } from "./recovery.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** This replica is to lead, as an operator or its leader wants. */
-interface Wish {
+interface FailoverRequest {
   readonly mode: FailoverMode;
   /** The present one: a later leader is left alone. */
   readonly epoch: number;
@@ -40,12 +39,12 @@ export const EPOCHS_SKIPPED = 1_000_000;
 /** A member's behaviour while it replicates or campaigns. */
 export class ReplicaRole {
   readonly following: Following;
-  readonly canvass: Canvass;
+  readonly preVote: PreVote;
   readonly candidacy: Candidacy;
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #check: RecordCheck;
-  #wish: Wish | undefined = undefined;
+  #request: FailoverRequest | undefined = undefined;
 
   /**
    * @param newCopy gives a number that no other copy has
@@ -53,7 +52,7 @@ export class ReplicaRole {
    */
   constructor(
     state: MemberState,
-    store: StoreDialogue,
+    store: RecordClient,
     check: RecordCheck,
     newCopy: () => string,
     here: () => Here,
@@ -62,25 +61,25 @@ export class ReplicaRole {
     this.#store = store;
     this.#check = check;
     const following = new Following(state, store, newCopy);
-    const canvass = new Canvass(state, store);
+    const preVote = new PreVote(state, store);
     this.following = following;
-    this.canvass = canvass;
-    this.candidacy = new Candidacy({ state, store, following, canvass, here });
+    this.preVote = preVote;
+    this.candidacy = new Candidacy({ state, store, following, preVote, here });
   }
 
   /** It leads now. */
   end(): void {
     this.following.stop();
-    this.canvass.end();
+    this.preVote.end();
     this.candidacy.end();
-    this.#wish = undefined;
+    this.#request = undefined;
   }
 
   /** To be called after each event. */
   proceed(): void {
-    const { following, canvass } = this;
+    const { following, preVote } = this;
     const { record } = this.#store;
-    const mode = this.#pressWish();
+    const mode = this.#pursueRequest();
     const leader = this.#latestLeader(record);
     if (
       leader !== undefined && mode === undefined && !this.#mayHaveWon(leader)
@@ -91,16 +90,16 @@ export class ReplicaRole {
     const isOver = record !== undefined && this.candidacy.hasEnded(record) &&
       record.epoch === following.leader?.epoch;
     if (following.isSettled && !isOver) {
-      if (canvass.sinceMs !== undefined) this.#note({ kind: "leader-heard" });
-      canvass.end();
+      if (preVote.sinceMs !== undefined) this.#note({ kind: "leader-heard" });
+      preVote.end();
       this.candidacy.end();
       return;
     }
-    if (canvass.sinceMs === undefined) {
+    if (preVote.sinceMs === undefined) {
       const silentMs = this.#state.nowMs - following.heardMs;
       this.#note({ kind: "leader-lost", silentMs });
     }
-    canvass.ask();
+    preVote.ask();
     if (record === undefined || this.#state.settings.isStopping) return; // R35
     // It would lead with a part of a snapshot, and write that over its files.
     if (mode === "takeover" && this.#state.held.replaced) return;
@@ -117,15 +116,15 @@ export class ReplicaRole {
     return hasAsked && epoch <= known!.epoch && this.#check.isInDoubt;
   }
 
-  /** Why it does not stand while no leader is heard, if that is going to last. */
+  /** Why it does not campaign while no leader is heard, if that is going to last. */
   get obstacle(): Obstacle | undefined {
-    if (this.canvass.sinceMs === undefined) return undefined;
+    if (this.preVote.sinceMs === undefined) return undefined;
     const { record, failoverMs } = this.#store;
     if (record === undefined || this.#store.isSilent(failoverMs)) {
       return { kind: "store" };
     }
     if (this.following.protectedEpoch === record.epoch) {
-      const isLed = this.canvass.answers.get(record.leader!.node)?.here.leader;
+      const isLed = this.preVote.answers.get(record.leader!.node)?.here.leader;
       if (isLed) return { kind: "protected" };
     }
     if (!this.#check.isInDoubt) return this.candidacy.obstacle(record);
@@ -148,7 +147,7 @@ export class ReplicaRole {
 
   /** A busy leader counts as heard, unless an operator wants it replaced regardless. */
   noteBusy(node: string, limitMs: number): void {
-    const isForced = (this.#wish?.mode ?? "hand-over") !== "hand-over";
+    const isForced = (this.#request?.mode ?? "hand-over") !== "hand-over";
     if (isForced || node !== this.#store.record?.leader?.node) return;
     this.following.noteBusy(limitMs);
   }
@@ -159,11 +158,11 @@ export class ReplicaRole {
 
   /** The leader of the highest epoch that is known, if it is another node. */
   #latestLeader(record: ShardRecord | undefined): LeaderName | undefined {
-    const { rumoured } = this.canvass;
-    const isNews = (rumoured?.epoch ?? -1) > (record?.epoch ?? -1);
+    const { reportedLeader } = this.preVote;
+    const isNews = (reportedLeader?.epoch ?? -1) > (record?.epoch ?? -1);
     if (isNews) this.#store.read();
     const latest = isNews
-      ? rumoured
+      ? reportedLeader
       : record?.leader && { node: record.leader.node, epoch: record.epoch };
     return latest?.node === this.#state.settings.node ? undefined : latest;
   }
@@ -174,39 +173,39 @@ export class ReplicaRole {
     const { settings, held } = this.#state;
     const { candidacy } = this;
     if (isListed(record.inSync, held.copy)) {
-      if (!candidacy.mayStand(record, mode)) return;
+      if (!candidacy.mayCampaign(record, mode)) return;
       if (settings.damage !== undefined) return this.following.renumber(); // R32b
       if (held.isInherited) this.following.renumber(); // R31
       const inSync = record.inSync.map((one) =>
         one.node === settings.node ? { ...one, copy: held.copy } : one
       );
-      return this.#stand(record, inSync); // R18
+      return this.#campaign(record, inSync); // R18
     }
     // After a power cut, nothing else may tell that the snapshot's sender is gone.
     const isOrphaned = this.following.leader?.epoch === record.epoch &&
-      record.inSync.every((one) => this.canvass.isGone(one));
+      record.inSync.every((one) => this.preVote.isGone(one));
     if (isOrphaned) return this.following.stop();
     if (candidacy.mayTakeOver(record)) return this.#recover(record, mode);
     if (mode !== "takeover") return;
     const hasBetter = candidacy.hasBetter(record);
     if (hasBetter === undefined) return;
     if (!hasBetter) return this.#recover(record, mode); // R22
-    this.#giveUpWish("copies-in-sync");
+    this.#giveUpRequest("copies-in-sync");
   }
 
   /** The operator has decided not to wait for the nodes that may know a newer record. */
   #overrule(record: ShardRecord): void {
     const { candidacy } = this;
     if (!candidacy.isReadyToOverrule(record)) return;
-    if (candidacy.best !== undefined) return this.#giveUpWish("newer-copy");
+    if (candidacy.best !== undefined) return this.#giveUpRequest("newer-copy");
     const epoch = this.#check.highestEpoch + EPOCHS_SKIPPED;
-    this.#wish = undefined;
+    this.#request = undefined;
     this.#check.confirm();
     this.#store.settle();
     this.#recover(record, "takeover", epoch);
   }
 
-  /** Stands alone in the set, and records which writes that may leave out (R34). */
+  /** Campaigns alone in the set, and records which writes that may leave out (R34). */
   #recover(
     record: ShardRecord,
     mode: FailoverMode | undefined,
@@ -219,10 +218,10 @@ export class ReplicaRole {
       epoch,
       ...mode === "takeover" && { isDiscarded: true },
     });
-    this.#stand({ ...record, recovery }, [{ node, copy: held.copy }], epoch);
+    this.#campaign({ ...record, recovery }, [{ node, copy: held.copy }], epoch);
   }
 
-  #stand(
+  #campaign(
     record: ShardRecord,
     inSync: readonly ListedCopy[],
     epoch = record.epoch + 1,
@@ -234,7 +233,7 @@ export class ReplicaRole {
     held.acceptedEpoch = Math.max(held.acceptedEpoch, record.epoch);
     this.#state.save(); // R3
     this.candidacy.end();
-    this.#note({ kind: "stands", epoch });
+    this.#note({ kind: "campaigns", epoch });
     const leader = { node, run };
     this.#store.ask({
       epoch,
@@ -245,7 +244,7 @@ export class ReplicaRole {
     });
   }
 
-  // --------------------------------------------------------------------- wishes
+  // --------------------------------------------------------------------- requests
 
   /** The latest epoch that is known. */
   get #epoch(): number {
@@ -258,7 +257,9 @@ export class ReplicaRole {
     const isWilling = isLeaving || (priority !== 0 && !hasDiskError);
     // Another replica may have been faster.
     const isLate = epoch < this.#epoch;
-    if (isWilling && !isLate && this.#maySucceed && this.#wish === undefined) {
+    if (
+      isWilling && !isLate && this.#maySucceed && this.#request === undefined
+    ) {
       this.#begin("hand-over", timeoutMs, epoch);
     }
   }
@@ -270,12 +271,12 @@ export class ReplicaRole {
   }
 
   /** An operator would like this replica to lead. */
-  wishFor(mode: FailoverMode, timeoutMs: number): void {
+  requestFailover(mode: FailoverMode, timeoutMs: number): void {
     const { damage, hasDiskError } = this.#state.settings;
     if (mode === "hand-over" && hasDiskError) {
-      this.#giveUpWish("disk-error");
+      this.#giveUpRequest("disk-error");
     } else if (mode !== "takeover" && damage !== undefined) {
-      this.#giveUpWish("damaged");
+      this.#giveUpRequest("damaged");
     } else this.#begin(mode, timeoutMs, this.#epoch);
   }
 
@@ -283,11 +284,17 @@ export class ReplicaRole {
   #begin(mode: FailoverMode, timeoutMs: number, epoch: number): void {
     const { nowMs } = this.#state;
     const untilMs = nowMs + timeoutMs;
-    this.#wish = { mode, epoch, sinceMs: nowMs, untilMs, askedMs: -Infinity };
+    this.#request = {
+      mode,
+      epoch,
+      sinceMs: nowMs,
+      untilMs,
+      askedMs: -Infinity,
+    };
   }
 
-  #giveUpWish(reason: GiveUpReason): void {
-    this.#wish = undefined;
+  #giveUpRequest(reason: GiveUpReason): void {
+    this.#request = undefined;
     this.#note({ kind: "failover-given-up", reason });
   }
 
@@ -295,39 +302,41 @@ export class ReplicaRole {
    * Asks the leader to hand over. Returns how to go on without it, once it has had
    * the time to do so.
    */
-  #pressWish(): FailoverMode | undefined {
-    const wish = this.#wish;
-    if (wish === undefined) return undefined;
-    const isLed = this.#epoch > wish.epoch;
-    if (isLed || this.#state.isPast(wish.untilMs)) {
+  #pursueRequest(): FailoverMode | undefined {
+    const request = this.#request;
+    if (request === undefined) return undefined;
+    const isLed = this.#epoch > request.epoch;
+    if (isLed || this.#state.isPast(request.untilMs)) {
       const reason = this.#state.held.replaced ? "unloaded" : "timeout";
-      this.#giveUpWish(isLed ? "another-leads" : reason);
+      this.#giveUpRequest(isLed ? "another-leads" : reason);
       return undefined;
     }
     const { leader } = this.following;
-    if (leader !== undefined && this.#maySucceed) this.#askLeader(leader, wish);
-    if (wish.mode === "hand-over") return undefined;
+    if (leader !== undefined && this.#maySucceed) {
+      this.#askLeader(leader, request);
+    }
+    if (request.mode === "hand-over") return undefined;
     if (leader !== undefined) {
-      const waitedMs = wish.sinceMs + this.#store.failoverMs;
+      const waitedMs = request.sinceMs + this.#store.failoverMs;
       if (!this.#state.isPast(waitedMs)) return undefined;
       // Nothing more is promised to it.
       this.following.stop();
     }
-    return wish.mode;
+    return request.mode;
   }
 
-  #askLeader({ node }: LeaderName, wish: Wish): void {
+  #askLeader({ node }: LeaderName, request: FailoverRequest): void {
     const { pauseMs, heardMs } = this.#store;
-    // An heir that does not hear that it leads would be none.
-    if (heardMs < wish.sinceMs) return this.#store.read();
-    if (!this.#state.isPast(wish.askedMs + pauseMs)) return;
-    wish.askedMs = this.#state.nowMs;
-    const timeoutMs = wish.untilMs - wish.askedMs;
+    // A successor that does not hear that it leads would be none.
+    if (heardMs < request.sinceMs) return this.#store.read();
+    if (!this.#state.isPast(request.askedMs + pauseMs)) return;
+    request.askedMs = this.#state.nowMs;
+    const timeoutMs = request.untilMs - request.askedMs;
     this.#state.send(node, {
       kind: "hand-over",
       timeoutMs,
       readsRecovery: true,
-      ...wish.mode !== "hand-over" && { isForced: true },
+      ...request.mode !== "hand-over" && { isForced: true },
     });
   }
 }

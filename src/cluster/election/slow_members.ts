@@ -7,7 +7,7 @@ import type { AcknowledgedCopy, Leadership } from "./leadership.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import type { ListedCopy } from "./record.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** So many copies, the leader's included, are worth waiting for. */
 const COPIES_KEPT = 2;
@@ -25,14 +25,14 @@ interface History {
 /** One leader's judgement of the pace of its replicas. */
 export class SlowMembers {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   readonly #leadership: Leadership;
   /** By node. */
   readonly #histories = new Map<string, History>();
 
   constructor(
     state: MemberState,
-    store: StoreDialogue,
+    store: RecordClient,
     leadership: Leadership,
   ) {
     this.#state = state;

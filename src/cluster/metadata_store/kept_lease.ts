@@ -8,7 +8,7 @@ import type { Lease } from "./store.ts";
 const RENEWALS = 4;
 
 /** Asks the store about a lease. */
-export interface LeaseOffice {
+export interface LeaseBackend {
   /** Resolves to whether there was anything left to renew; rejects if the store gives no answer. */
   renew(id: string): Promise<boolean>;
   release(id: string): Promise<void>;
@@ -18,16 +18,16 @@ export interface LeaseOffice {
 
 /** The leases of one owner. */
 export class KeptLeases {
-  readonly #office: LeaseOffice;
+  readonly #backend: LeaseBackend;
   readonly #leases = new Set<KeptLease>();
 
-  constructor(office: LeaseOffice) {
-    this.#office = office;
+  constructor(backend: LeaseBackend) {
+    this.#backend = backend;
   }
 
   /** Renews a lease that has just begun, until it is released or has ended. */
   keep(id: string, ttlMs: number, onEnded: () => void): Lease {
-    const lease = new KeptLease(id, ttlMs, this.#office, (isEnded) => {
+    const lease = new KeptLease(id, ttlMs, this.#backend, (isEnded) => {
       this.#leases.delete(lease);
       if (isEnded) onEnded();
     });
@@ -44,7 +44,7 @@ export class KeptLeases {
 class KeptLease implements Lease {
   readonly id: string;
   readonly #ttlMs: number;
-  readonly #office: LeaseOffice;
+  readonly #backend: LeaseBackend;
   readonly #onOver: (isEnded: boolean) => void;
   #cancelRenewal: (() => void) | undefined = undefined;
   #isKept = true;
@@ -53,24 +53,24 @@ class KeptLease implements Lease {
   constructor(
     id: string,
     ttlMs: number,
-    office: LeaseOffice,
+    backend: LeaseBackend,
     onOver: (isEnded: boolean) => void,
   ) {
     this.id = id;
     this.#ttlMs = ttlMs;
-    this.#office = office;
+    this.#backend = backend;
     this.#onOver = onOver;
     this.#renewLater();
   }
 
   #renewLater(): void {
-    const { setTimer = setRuntimeTimer } = this.#office;
+    const { setTimer = setRuntimeTimer } = this.#backend;
     this.#cancelRenewal = setTimer(() => this.#renew(), this.#ttlMs / RENEWALS);
   }
 
   async #renew(): Promise<void> {
     // Without an answer it may still be there: only the store can say.
-    const isThere = await this.#office.renew(this.id).catch(() => true);
+    const isThere = await this.#backend.renew(this.id).catch(() => true);
     if (!this.#isKept) return;
     if (isThere) this.#renewLater();
     else this.#end(true);
@@ -88,6 +88,6 @@ class KeptLease implements Lease {
 
   async release(): Promise<void> {
     this.abandon();
-    await this.#office.release(this.id).catch(() => {});
+    await this.#backend.release(this.id).catch(() => {});
   }
 }

@@ -9,7 +9,7 @@ import {
   type DocumentRequest,
   withClaims,
 } from "../topology/changes.ts";
-import type { Standing } from "../topology/standing.ts";
+import type { NodeState } from "../topology/node_state.ts";
 import {
   type ClusterDocument,
   type DocumentEntry,
@@ -37,7 +37,7 @@ import type { Swap } from "../metadata_store/store_mirror.ts";
 import type { LocalNode } from "./local_node.ts";
 import type { NodeMoves } from "../slot_migration/node/node_moves.ts";
 import type { ClusterView } from "../topology/view.ts";
-import type { Acquaintance } from "./meeting.ts";
+import type { MetNode } from "./meeting.ts";
 
 /** An answer to a client: a simple string, or an error text. */
 export type Answer = { readonly reply: string } | { readonly error: string };
@@ -111,13 +111,13 @@ export class ClusterChanges {
   }
 
   /** The facts about this node that a change depends on, besides the document. */
-  #standing(): Standing {
-    const { keeper, keys, server: { keyspace, random }, view } = this.#node;
+  #nodeState(): NodeState {
+    const { tracker, keys, server: { keyspace, random }, view } = this.#node;
     const databases = Array.from({ length: keyspace.databases }, (_, db) => db)
       .filter((db) => keyspace.size(db) > 0);
     return {
       // After a reset the view may be still to come.
-      node: keeper.identity.ids.node,
+      node: tracker.identity.ids.node,
       isMaster: (node) => view.shardsByNode.get(node)?.master.id === node,
       keysIn: (slot) =>
         databases.reduce((sum, db) => sum + keys.count(db, slot), 0),
@@ -127,7 +127,7 @@ export class ClusterChanges {
       hasLeftOvers: (slot) =>
         this.#moves.hasLeftOvers(slot) && keys.countStored(slot) > 0,
       hasKeys: () => databases.length > 0,
-      hasLeft: (node) => keeper.hasLeft(node),
+      hasLeft: (node) => tracker.hasLeft(node),
       newId: () => randomId(random),
     };
   }
@@ -149,7 +149,7 @@ export class ClusterChanges {
   /** Rejects with `StoreError` if the store is still away: the journal would wait for it. */
   async #checkStore(): Promise<void> {
     const { health } = this.#node;
-    const { mirror } = this.#node.keeper;
+    const { mirror } = this.#node.tracker;
     if (health.storeState === "unreachable") await mirror.refresh();
   }
 
@@ -157,12 +157,12 @@ export class ClusterChanges {
     requests: readonly DocumentRequest[],
   ): Promise<readonly Answer[]> {
     const { journal } = this.#node;
-    const { membership, mirror } = this.#node.keeper;
+    const { membership, mirror } = this.#node.tracker;
     // Answers of the requests whose slots have left through the journal.
     let journaled: readonly Answer[] = [];
     for (let isFresh = false;;) {
       await membership.moving;
-      this.#node.keeper.catchUp();
+      this.#node.tracker.catchUp();
       const refusal = this.#formatRefusal;
       if (refusal !== undefined) return requests.map(() => refusal);
       if (!journal.isSettled) {
@@ -200,10 +200,10 @@ export class ClusterChanges {
     document: ClusterDocument | undefined,
     requests: readonly DocumentRequest[],
   ): { document: ClusterDocument | undefined; answers: readonly Answer[] } {
-    const standing = this.#standing();
+    const nodeState = this.#nodeState();
     const answers = withClaims(requests).map((request): Answer => {
       if (document === undefined) return NOT_STORED;
-      const result = change(document, request, standing);
+      const result = change(document, request, nodeState);
       if (typeof result === "string") return { error: result };
       document = result.document;
       return { reply: result.reply };
@@ -219,7 +219,7 @@ export class ClusterChanges {
     { key, revision, document: before }: DocumentEntry,
     after: ClusterDocument,
   ): Promise<"done" | "refused" | "journaled" | "not leading" | "locked"> {
-    const { identity: { ids }, mirror } = this.#node.keeper;
+    const { identity: { ids }, mirror } = this.#node.tracker;
     const { journal, routing, shard, transactions } = this.#node;
     const mine = shardOf(before, ids.node);
     const lost: number[] = [];
@@ -266,12 +266,12 @@ export class ClusterChanges {
    * CLUSTER MEET: joins the cluster of another node. Both publish the address by which
    * they have met, unless they have one.
    */
-  meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
+  meet(me: MetNode, other: MetNode): Promise<Answer> {
     return inTime(this.#meet(me, other), UNCONFIRMED);
   }
 
-  async #meet(me: Acquaintance, other: Acquaintance): Promise<Answer> {
-    const { membership, mirror } = this.#node.keeper;
+  async #meet(me: MetNode, other: MetNode): Promise<Answer> {
+    const { membership, mirror } = this.#node.tracker;
     try {
       for (;;) {
         await mirror.refresh();
@@ -302,7 +302,7 @@ export class ClusterChanges {
   }
 
   #clusterOf(node: string): DocumentEntry | undefined {
-    const { mirror } = this.#node.keeper;
+    const { mirror } = this.#node.tracker;
     for (const [cluster, value] of mirror.under(CLUSTER_PREFIX)) {
       const stored = parseDocument(value);
       if (stored.kind !== "document") continue;
@@ -315,8 +315,8 @@ export class ClusterChanges {
   }
 
   /** Why no document that this release reads has a node. */
-  #notFound(other: Acquaintance): Answer {
-    for (const [, value] of this.#node.keeper.mirror.under(CLUSTER_PREFIX)) {
+  #notFound(other: MetNode): Answer {
+    for (const [, value] of this.#node.tracker.mirror.under(CLUSTER_PREFIX)) {
       const problem = newerFormatOf("document", value);
       if (problem !== undefined && value.includes(other.node)) {
         return { error: `ERR ${problem}` };
@@ -326,8 +326,8 @@ export class ClusterChanges {
   }
 
   /** Publishes the address of a node that has none. One that has yet to register adds its other facts. */
-  #addressOf({ node, ip }: Acquaintance): readonly Swap[] {
-    const { mirror, view } = this.#node.keeper;
+  #addressOf({ node, ip }: MetNode): readonly Swap[] {
+    const { mirror, view } = this.#node.tracker;
     const key = nodeKey(node);
     const entry = mirror.get(key);
     const facts = entry === undefined
@@ -343,7 +343,7 @@ export class ClusterChanges {
     if (this.#formatRefusal !== undefined) return this.#formatRefusal;
     // A replica that was forgotten a moment ago still has its master's keys.
     await this.#node.shard.settled();
-    const { identity: { ids: { node } }, membership } = this.#node.keeper;
+    const { identity: { ids: { node } }, membership } = this.#node.tracker;
     const { random } = this.#node.server;
     if (!isHard) return await this.#leaveAs(node);
     const { stored } = membership;
@@ -359,14 +359,14 @@ export class ClusterChanges {
   }
 
   async #leaveAs(node: string): Promise<Answer> {
-    const { identity: { ids }, membership, mirror } = this.#node.keeper;
+    const { identity: { ids }, membership, mirror } = this.#node.tracker;
     const isSame = node === ids.node;
     for (;;) {
       await mirror.refresh();
       await membership.moving;
       const { stored } = membership;
       if (stored === undefined) return NOT_STORED;
-      const { isMaster, hasKeys } = this.#standing();
+      const { isMaster, hasKeys } = this.#nodeState();
       if (isMaster(ids.node) && hasKeys()) return HAS_KEYS;
       if (this.#isUnwritable) return UNWRITABLE;
       const { key, revision, document } = stored;
@@ -410,7 +410,7 @@ function join(
   ];
 }
 
-function anotherStore({ node }: Acquaintance): Answer {
+function anotherStore({ node }: MetNode): Answer {
   return {
     error:
       `ERR Node ${node} uses a different cluster-store: all nodes of a cluster must use the same one`,

@@ -3,7 +3,7 @@
  * clients, and has the other modules of the server follow.
  */
 
-import type { Secrets } from "../bus/greeting.ts";
+import type { Secrets } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
 import type { StoreCompactor } from "../metadata_store/compactor.ts";
 import type { Store } from "../metadata_store/store.ts";
@@ -28,7 +28,7 @@ import { Departure } from "./departure.ts";
 import type { Identity } from "./identity.ts";
 import { boundAddress } from "./own_address.ts";
 import { Routing } from "./routing.ts";
-import { Neighbours } from "./neighbours.ts";
+import { ClusterBus } from "./cluster_bus.ts";
 import { hasEnded } from "../slot_migration/node/move_tasks.ts";
 import { NodeMoves } from "../slot_migration/node/node_moves.ts";
 import { logChanges } from "./view_log.ts";
@@ -40,7 +40,7 @@ import { SlotUsage } from "./slot_usage.ts";
 import { newCompactor } from "./store_compaction.ts";
 import { Transactions } from "../transactions/node/transactions.ts";
 import { StrayKeys } from "./stray_keys.ts";
-import { ViewKeeper } from "./view_keeper.ts";
+import { ViewTracker } from "./view_tracker.ts";
 import { VoluntaryMoves } from "./voluntary_moves.ts";
 import { queuedRequests } from "./queued_requests.ts";
 import { ShardQueries } from "./shard_queries.ts";
@@ -84,8 +84,8 @@ const ALONE =
 /** Creates the components of a node, each from those before it, and passes them each new view. */
 export class ClusterNode implements LocalNode, Sharding {
   readonly server: Server;
-  readonly keeper: ViewKeeper;
-  readonly neighbours: Neighbours;
+  readonly tracker: ViewTracker;
+  readonly bus: ClusterBus;
   readonly keys: NodeSlotKeys;
   readonly health: NodeHealth;
   readonly routing: Routing;
@@ -127,15 +127,15 @@ export class ClusterNode implements LocalNode, Sharding {
   ) {
     this.server = server;
     this.#deleted = new DeletedSlots(server.clock);
-    const keeper = this.keeper = new ViewKeeper(
+    const tracker = this.tracker = new ViewTracker(
       server,
       identity,
       new DeltaStore(store, server.clock),
       (view, before) => this.#follow(view, before),
-      () => this.neighbours.duplicates,
+      () => this.bus.duplicates,
     );
-    this.#compactor = newCompactor(server, store, keeper);
-    this.neighbours = new Neighbours(server, identity, store, secrets, {
+    this.#compactor = newCompactor(server, store, tracker);
+    this.bus = new ClusterBus(server, identity, store, secrets, {
       onChange: (node) => {
         this.#offsets.forget(node);
         this.#replies = this.#newReplies(this.view);
@@ -154,7 +154,7 @@ export class ClusterNode implements LocalNode, Sharding {
     );
     const health = this.health = new NodeHealth(
       server,
-      keeper,
+      tracker,
       store,
       () => this.shard,
       () => this.#noteFormatProblem(),
@@ -176,7 +176,7 @@ export class ClusterNode implements LocalNode, Sharding {
     const catalog = this.catalog = new Catalog(
       server,
       scripting,
-      keeper,
+      tracker,
       links,
       {
         hasData: () => this.#hasData,
@@ -211,14 +211,14 @@ export class ClusterNode implements LocalNode, Sharding {
     );
     this.shard = new NodeShard(
       server,
-      keeper,
+      tracker,
       links,
       health,
       routing,
       store,
       processes,
       {
-        onHeartbeat: () => this.neighbours.heartbeats.beat(),
+        onHeartbeat: () => this.bus.heartbeats.beat(),
         onLead: () => {
           transactions.lead(this.shard.leadingEpoch);
           catalog.applyAgain("functions");
@@ -236,7 +236,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.#replies = this.#newReplies(view);
     this.journal = new SlotJournal(
       (message) => server.log.cluster.warning(message),
-      keeper,
+      tracker,
       this.shard,
       health,
       routing,
@@ -250,20 +250,20 @@ export class ClusterNode implements LocalNode, Sharding {
 
   /** Links to the other nodes. */
   get links(): Links {
-    return this.neighbours.links;
+    return this.bus.links;
   }
 
   /** Follows the store; resolves when it has been read. */
   start(): Promise<void> {
     const options = [...CLUSTER_OPTIONS, ...REPLICATION_OPTIONS];
     this.server.config.of(options).onChange(FOLLOWED_OPTIONS, () => {
-      this.keeper.update();
+      this.tracker.update();
       return null;
     });
     this.catalog.start();
     this.#reach(this.view);
     this.#compactor.start();
-    return this.keeper.start();
+    return this.tracker.start();
   }
 
   /** The server has loaded its data: the node enters its shard, and hands over before it exits. */
@@ -327,19 +327,19 @@ export class ClusterNode implements LocalNode, Sharding {
     this.shard.close();
     this.health.close();
     this.#compactor.close();
-    await this.keeper.close();
+    await this.tracker.close();
     this.forwarding.close();
     this.events.close();
     await Promise.all([
-      this.neighbours.close(),
+      this.bus.close(),
       this.sharedPort.close(),
       this.sentinel.close(),
     ]);
-    this.keeper.identity.close();
+    this.tracker.identity.close();
   }
 
   get view(): ClusterView {
-    return this.keeper.view;
+    return this.tracker.view;
   }
 
   get ownSlots(): readonly SlotRange[] {
@@ -353,7 +353,7 @@ export class ClusterNode implements LocalNode, Sharding {
   // -------------------------------------------------------------- following
 
   #reach(view: ClusterView): void {
-    this.neighbours.follow(view);
+    this.bus.follow(view);
     this.forwarding.use(forwardingMap(view));
   }
 
@@ -361,7 +361,7 @@ export class ClusterNode implements LocalNode, Sharding {
     const { blocking, core, log, pubsub, changeLog, whenSettled } = this.server;
     this.routing.view = view;
     this.events.follow(view);
-    this.health.noteEntries(this.keeper.formatProblem);
+    this.health.noteEntries(this.tracker.formatProblem);
     this.#deleted.follow(view, before);
     this.#departure?.follow();
     this.shard.follow();
@@ -420,11 +420,11 @@ export class ClusterNode implements LocalNode, Sharding {
       offsetOf: (node) =>
         node === view.me ? this.#offsets.own : this.#offsets.of(node),
       listedShards: () => this.#deleted.listedShards(view),
-      links: () => this.neighbours.facts(),
-      linkOverflows: () => this.neighbours.overflowCount,
+      links: () => this.bus.facts(),
+      linkOverflows: () => this.bus.overflowCount,
       activeMigrations: () =>
         this.moves.tasks.filter((task) => !hasEnded(task)).length,
-      trim: () => this.strayKeys.figures,
+      trim: () => this.strayKeys.metrics,
       isShardDown: () => this.health.isShardDown,
       isLinked: (node) => this.links.isLinked(node),
       isReplaced: (node) => this.links.isReplaced(node),
@@ -438,11 +438,11 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   get linkCount(): number {
-    return this.neighbours.facts().length;
+    return this.bus.facts().length;
   }
 
   get linkBytes(): number {
-    return this.neighbours.facts()
+    return this.bus.facts()
       .reduce((sum, { waitingBytes }) => sum + waitingBytes, 0);
   }
 
@@ -495,7 +495,7 @@ export class ClusterNode implements LocalNode, Sharding {
   /** Joins the cluster of another node, and then replies. */
   meet(call: Call, place: MeetingPlace): void {
     this.#finishLater(call, async () => {
-      const found = await this.neighbours.lookUp(place);
+      const found = await this.bus.lookUp(place);
       if (typeof found === "string") return { error: found };
       const ip = boundAddress(found.ownIp, this.server.config.values.bind);
       const me = { node: this.view.me, ip };

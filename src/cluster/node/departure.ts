@@ -105,7 +105,7 @@ export class Departure implements LateReplicas {
 
   report(): void {
     // The final save follows, for which the shard is not to wait.
-    this.#node.neighbours.heartbeats.mute();
+    this.#node.bus.heartbeats.mute();
     this.#node.shard.checkCondition();
     this.#catchUp.report();
   }

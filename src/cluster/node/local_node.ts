@@ -6,20 +6,20 @@ import type { Forwarding } from "../forwarding/node/forwarding.ts";
 import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
 import type { ClusterView } from "../topology/view.ts";
 import type { Transactions } from "../transactions/node/transactions.ts";
-import type { Neighbours } from "./neighbours.ts";
+import type { ClusterBus } from "./cluster_bus.ts";
 import type { NodeHealth } from "./node_health.ts";
 import type { NodeShard } from "./node_shard.ts";
 import type { Routing } from "./routing.ts";
 import type { NodeSlotKeys } from "./slot_keys.ts";
-import type { ViewKeeper } from "./view_keeper.ts";
+import type { ViewTracker } from "./view_tracker.ts";
 
 /** `ClusterNode` implements it. Its components cannot import that class, which imports them. */
 export interface LocalNode {
   readonly server: Server;
   /** The current view. Each change replaces it, so it must be read again after a wait. */
   readonly view: ClusterView;
-  readonly keeper: ViewKeeper;
-  readonly neighbours: Neighbours;
+  readonly tracker: ViewTracker;
+  readonly bus: ClusterBus;
   readonly links: Links;
   readonly keys: NodeSlotKeys;
   readonly health: NodeHealth;

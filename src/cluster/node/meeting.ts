@@ -1,7 +1,7 @@
 /** Finding out which node is at an address, for CLUSTER MEET and `cluster-peers`. */
 
 import { hostOf } from "../../base/address.ts";
-import type { Identity } from "../bus/greeting.ts";
+import type { Identity } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
 import type { ClusterPort, NodeAddress } from "../bus/node/cluster_port.ts";
 
@@ -13,7 +13,7 @@ export interface MeetingPlace {
 }
 
 /** A node that others have been told of by an address. */
-export interface Acquaintance {
+export interface MetNode {
   readonly node: string;
   readonly ip: string;
 }
@@ -24,8 +24,8 @@ const ANSWER_MS = 15_000;
 /** Question whose answer does not matter: whoever gives one has said who it is. */
 const WHO = "who";
 
-/** Has strangers find out which node this is. */
-export function answerStrangers(links: Links): void {
+/** Lets any node with the secret find out which node this is. */
+export function answerIdentityRequests(links: Links): void {
   links.answer(WHO, () => "");
 }
 
@@ -37,7 +37,7 @@ export async function identify(
   answerMs: number = ANSWER_MS,
 ): Promise<Identity & { readonly ownIp: string }> {
   const stream = await port.connect(address, connectMs);
-  const { from } = await port.links.askStranger(stream, WHO, "", answerMs);
+  const { from } = await port.links.askUnknownNode(stream, WHO, "", answerMs);
   return { ...from, ownIp: hostOf(stream.localAddress) };
 }
 
@@ -48,7 +48,7 @@ export async function identify(
 export async function lookUp(
   port: ClusterPort,
   { host, busPort }: MeetingPlace,
-): Promise<{ other: Acquaintance; ownIp: string } | string> {
+): Promise<{ other: MetNode; ownIp: string } | string> {
   try {
     const { node, ownIp } = await identify(port, { host, port: busPort });
     return { other: { node, ip: host }, ownIp };

@@ -11,7 +11,7 @@ import {
 } from "../metadata_store/store.ts";
 import { busyLimitMs } from "../bus/node/busy_nodes.ts";
 import type { Server } from "../../server/server.ts";
-import type { ViewKeeper } from "./view_keeper.ts";
+import type { ViewTracker } from "./view_tracker.ts";
 import { optionsOf } from "../options.ts";
 import { Replication } from "../../replication/node/replication.ts";
 
@@ -50,7 +50,7 @@ export class NodeHealth {
   /** Why this release cannot read the cluster's state, if a later one has written it. */
   formatProblem: string | undefined = undefined;
   readonly #server: HealthHost;
-  readonly #keeper: ViewKeeper;
+  readonly #tracker: ViewTracker;
   readonly #store: Store;
   readonly #shard: () => ShardHealth;
   readonly #onFormatProblem: () => void;
@@ -68,13 +68,13 @@ export class NodeHealth {
   /** @param onFormatProblem is called when `formatProblem` has changed */
   constructor(
     server: HealthHost,
-    keeper: ViewKeeper,
+    tracker: ViewTracker,
     store: Store,
     shard: () => ShardHealth,
     onFormatProblem: () => void,
   ) {
     this.#server = server;
-    this.#keeper = keeper;
+    this.#tracker = tracker;
     this.#store = store;
     this.#shard = shard;
     this.#onFormatProblem = onFormatProblem;
@@ -88,7 +88,7 @@ export class NodeHealth {
     const isObstructed = this.#shard().problem !== undefined;
     if (this.storeState === "available" && !isObstructed) return false;
     // Nobody can be elected, and the view may still show the master as online.
-    return !this.#keeper.view.isMaster && master?.state !== "connected";
+    return !this.#tracker.view.isMaster && master?.state !== "connected";
   }
 
   /** Notes whether the cluster's entries in the store have a newer format. */
@@ -125,7 +125,7 @@ export class NodeHealth {
 
   get #isAtMinimum(): boolean {
     const values = optionsOf(this.#server);
-    return this.#keeper.view.myShard.inSync.length <= values.clusterMinInSync;
+    return this.#tracker.view.myShard.inSync.length <= values.clusterMinInSync;
   }
 
   /** Commands are refused from here on. Why a shard has no leader is for its members to say. */

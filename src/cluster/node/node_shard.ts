@@ -29,7 +29,7 @@ import { ShardRunner } from "./shard_runner.ts";
 import { ShardChannel } from "./shard_channel.ts";
 import type { Server } from "../../server/server.ts";
 import type { Routing } from "./routing.ts";
-import type { ViewKeeper } from "./view_keeper.ts";
+import type { ViewTracker } from "./view_tracker.ts";
 import type { NodeHealth } from "./node_health.ts";
 import type { Links } from "../bus/links.ts";
 import type { ProcessLocks } from "./process_locks.ts";
@@ -38,7 +38,7 @@ import { Storage } from "../../persistence/node/storage.ts";
 import { Replication } from "../../replication/node/replication.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
-import { abortedText } from "./failover_story.ts";
+import { abortedText } from "./failover_log.ts";
 
 /** Events of {@linkcode NodeShard}. */
 export interface ShardEvents {
@@ -64,7 +64,7 @@ export interface LedShard {
 /** So much may be written before every replica in sync has it: bytes. */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
 /** Without any data left, others are waited for so many times longer. */
-const EMPTY_PATIENCE = 4;
+const EMPTY_ABSENCE_TIMEOUTS = 4;
 /** CLUSTER RESET replies after so long, whether or not others still need the node's data. */
 const SETTLE_MS_MAX = 10_000;
 /** CLUSTER FAILOVER is given up after that, as in Redis. */
@@ -89,7 +89,7 @@ interface Place {
 /** Runs the election for the shard that this node is in, and moves it between shards. */
 export class NodeShard {
   readonly #server: Server;
-  readonly #keeper: ViewKeeper;
+  readonly #tracker: ViewTracker;
   readonly #channel: ShardChannel;
   readonly #health: NodeHealth;
   readonly #store: Store;
@@ -119,7 +119,7 @@ export class NodeShard {
 
   constructor(
     server: Server,
-    keeper: ViewKeeper,
+    tracker: ViewTracker,
     links: Links,
     health: NodeHealth,
     routing: Routing,
@@ -128,7 +128,7 @@ export class NodeShard {
     events: ShardEvents,
   ) {
     this.#server = server;
-    this.#keeper = keeper;
+    this.#tracker = tracker;
     this.#health = health;
     this.#store = store;
     this.#processes = processes;
@@ -154,7 +154,7 @@ export class NodeShard {
   start(): void {
     this.#hasStarted = true;
     const read = this.#file.read();
-    const isOurs = read?.shard === this.#keeper.view.myShard.id;
+    const isOurs = read?.shard === this.#tracker.view.myShard.id;
     const notes = isOurs ? read : undefined;
     const record = parseRecord(notes?.record ?? "");
     const hasAsked = notes?.hasAsked === true;
@@ -187,7 +187,7 @@ export class NodeShard {
     const place = this.#place;
     this.#update();
     if (!this.#hasStarted || this.#isClosed || place === undefined) return;
-    const { shards, myShard } = this.#keeper.view;
+    const { shards, myShard } = this.#tracker.view;
     const isHere = myShard.id === place.shard;
     const shard = isHere
       ? myShard
@@ -216,7 +216,7 @@ export class NodeShard {
   /** Whether it is there; alone, it has to lead, too. */
   get #isSettled(): boolean {
     const place = this.#place;
-    return place?.shard === this.#keeper.view.myShard.id &&
+    return place?.shard === this.#tracker.view.myShard.id &&
       (place.others.size > 0 || this.#executes !== undefined);
   }
 
@@ -234,7 +234,7 @@ export class NodeShard {
       !this.#place?.others.has(from);
     // The journal of a dissolved shard is gone: its last word is in the document (S10).
     if (!isFormerPeer) tell();
-    else this.#keeper.verify().then((isDone) => isDone && tell());
+    else this.#tracker.verify().then((isDone) => isDone && tell());
   }
 
   /** A node's executing thread is stalled. */
@@ -430,7 +430,7 @@ export class NodeShard {
   /** Becomes a member of the shard that the cluster's document names. */
   #enter(found: FoundCopy | undefined, memory?: RecordMemory): void {
     const server = this.#server;
-    const shard = this.#keeper.view.myShard.id;
+    const shard = this.#tracker.view.myShard.id;
     const others = this.#othersIn(shard);
     this.#memory = memory;
     this.#saved = found?.saved;
@@ -483,7 +483,7 @@ export class NodeShard {
       onHeartbeat: this.#events.onHeartbeat,
       hasRunningCommand: () => server.effects.isInTransaction,
       onDeposedCommand: () => server.get(Scripting).depose(),
-      onRecord: (entry) => this.#keeper.mirror.note(entry),
+      onRecord: (entry) => this.#tracker.mirror.note(entry),
       newRecord: () => this.#newRecord(),
       onStoreLost: () => this.#noteRecordGone(runner),
       onLeft: () => this.#leave(),
@@ -514,7 +514,7 @@ export class NodeShard {
     if (this.#isEmptying) return;
     this.#end(runner);
     this.#removeRecord(shard);
-    if (this.#keeper.view.isMaster) this.#enter(this.#foreignCopy());
+    if (this.#tracker.view.isMaster) this.#enter(this.#foreignCopy());
     else this.#leave();
   }
 
@@ -527,10 +527,10 @@ export class NodeShard {
   /** Unless the shard has been dissolved, the runner puts the record back. */
   #noteRecordGone(runner: ShardRunner): void {
     if (this.#isClosed) return;
-    this.#keeper.catchUp();
+    this.#tracker.catchUp();
     const place = this.#place;
     if (runner !== place?.runner) return;
-    const { shards } = this.#keeper.view;
+    const { shards } = this.#tracker.view;
     if (place.isLeaving && !shards.some(({ id }) => id === place.shard)) {
       // All have left it, and the last one has removed the record.
       this.#goOnAlone(place);
@@ -547,7 +547,7 @@ export class NodeShard {
     const place = this.#place!;
     if (place.others.size > 0) return undefined;
     const values = optionsOf(this.#server);
-    const copy = { node: this.#keeper.view.me, copy: place.runner.copy };
+    const copy = { node: this.#tracker.view.me, copy: place.runner.copy };
     return foundingState(copy, values.clusterFailoverTimeout);
   }
 
@@ -556,10 +556,10 @@ export class NodeShard {
   /** Data that the server has loaded. */
   #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
     const { directed, stream } = this.#replication;
-    const { me, myShard } = this.#keeper.view;
+    const { me, myShard } = this.#tracker.view;
     const { offset, isRepaired } = directed;
     const loaded = { id: stream.id, offset, isRepaired };
-    const stored = this.#keeper.mirror.get(shardKey(myShard.id))?.value;
+    const stored = this.#tracker.mirror.get(shardKey(myShard.id))?.value;
     const epoch = parseRecord(stored ?? notes?.record ?? "")?.epoch ?? 0;
     const found = (notes && notedCopy(notes, loaded)) ??
       identifiedCopy(myShard.id, epoch, loaded);
@@ -584,7 +584,7 @@ export class NodeShard {
   /** The data may be a backup, which the other nodes are about to undo. */
   #warnOfLoadedData(finding: string): void {
     const { log } = this.#server;
-    if (this.#keeper.view.myShard.replicas.length === 0) return;
+    if (this.#tracker.view.myShard.replicas.length === 0) return;
     log.cluster.warning(
       `The data loaded from disk ${finding}, and will be replaced if another node has the shard's data. To restore a backup, stop all nodes of the shard and remove the others' data files first`,
     );
@@ -622,7 +622,7 @@ export class NodeShard {
     const { hasAsked, askedFor } = this.#memory ?? {};
     this.#file.write({
       ...{ shard, saved, record, hasAsked, askedFor, endOffset },
-      node: this.#keeper.view.me,
+      node: this.#tracker.view.me,
       idle: this.#replication.directed.idle,
       isInconsistent: this.#isInconsistent,
     });
@@ -632,7 +632,7 @@ export class NodeShard {
 
   #othersIn(shard: string): ReadonlyMap<string, MasterAddress> {
     const values = optionsOf(this.#server);
-    const { document, me, nodes } = this.#keeper.view;
+    const { document, me, nodes } = this.#tracker.view;
     const others = document.shards.get(shard)?.nodes
       .filter((node) => node !== me) ?? [];
     return new Map(others.map((node) => {
@@ -652,7 +652,7 @@ export class NodeShard {
     const isUnwilling = values.clusterReplicaNoFailover ||
       this.#health.formatProblem !== undefined;
     return {
-      node: this.#keeper.view.me,
+      node: this.#tracker.view.me,
       shard,
       others: [...others.keys()],
       isLeaving,
@@ -667,7 +667,7 @@ export class NodeShard {
       isDurable: false,
       uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,
       absenceMsMax: values.clusterNodeTimeout,
-      emptyAbsenceMsMax: EMPTY_PATIENCE * values.clusterNodeTimeout,
+      emptyAbsenceMsMax: EMPTY_ABSENCE_TIMEOUTS * values.clusterNodeTimeout,
     };
   }
 
@@ -684,7 +684,7 @@ export class NodeShard {
   }
 
   #update(): void {
-    this.#hold.update(this.#executes, this.#keeper.view.isMaster);
+    this.#hold.update(this.#executes, this.#tracker.view.isMaster);
   }
 }
 

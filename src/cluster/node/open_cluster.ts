@@ -61,7 +61,7 @@ export async function joinCluster(
   const node = await openNode(server, open);
   if (node === undefined) return false;
   const { admission, clients, events, executor, lifecycle } = server;
-  node.neighbours.heartbeats.open(startHeartbeatThread);
+  node.bus.heartbeats.open(startHeartbeatThread);
   server.cluster = server.get(Cluster).node = node;
   server.get(LabelIndexes).shards = node.queries;
   server.get(Storage).isElectedByPosition = () =>
@@ -73,7 +73,7 @@ export async function joinCluster(
   );
   executor.accounting.meters.push(node.usage);
   clients.onClose((client) => node.forwarding.remove(client));
-  events.on("portsChanged", () => node.keeper.update());
+  events.on("portsChanged", () => node.tracker.update());
   events.on("statisticsReset", () => node.usage.forget(() => false));
   events.on(
     "statisticsReset",
@@ -154,23 +154,24 @@ async function openNode(
       secrets,
       processes,
     );
-    const patience = sleep(FIRST_READING_MS_MAX);
-    const other = !isNew && await cluster.keeper.findDuplicate(store, patience);
+    const deadline = sleep(FIRST_READING_MS_MAX);
+    const other = !isNew &&
+      await cluster.tracker.findDuplicate(store, deadline);
     if (other) {
       log.cluster.warning(duplicateText(server, node, other));
       return undefined;
     }
-    const { neighbours, view } = cluster;
-    if (!await neighbours.outdated.allowStart(view, patience)) return undefined;
-    if (!await neighbours.open()) return undefined;
+    const { bus, view } = cluster;
+    if (!await bus.outdated.allowStart(view, deadline)) return undefined;
+    if (!await bus.open()) return undefined;
     if (!await cluster.sentinel.open()) return undefined;
-    neighbours.peerCheck.start();
+    bus.peerCheck.start();
     const reading = cluster.start().then(() => {
       processes?.take(log.cluster);
       // The folder may be there only now.
       processes?.takeNode(node);
     });
-    await Promise.race([reading, patience]);
+    await Promise.race([reading, deadline]);
     return cluster;
   } catch (error) {
     if (!(error instanceof IdentityError || error instanceof StoreError)) {

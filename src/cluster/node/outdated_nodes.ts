@@ -5,7 +5,7 @@
  */
 
 import { AIKV_VERSION } from "../../base/version.ts";
-import { requestUpgrade } from "../bus/greeting.ts";
+import { requestUpgrade } from "../bus/handshake.ts";
 import type { ClusterPort } from "../bus/node/cluster_port.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
 import { isOutdated } from "../topology/formats.ts";

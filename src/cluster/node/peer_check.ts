@@ -6,7 +6,7 @@
 
 import { ConnectError } from "../../base/connect_error.ts";
 import { parsePeers, type PeerAddress } from "../../config/mod.ts";
-import { NewerPeer } from "../bus/greeting.ts";
+import { NewerPeer } from "../bus/handshake.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
 import { parseFacts } from "../topology/node_facts.ts";
 import { nodeKey } from "../topology/store_keys.ts";

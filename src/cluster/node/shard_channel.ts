@@ -7,7 +7,7 @@
 import { fromBytes } from "../../base/byte_string.ts";
 import { LINE_END_BYTES } from "../../base/resp/encoder.ts";
 import { FrameError } from "../bus/frame_reader.ts";
-import type { Identity } from "../bus/greeting.ts";
+import type { Identity } from "../bus/handshake.ts";
 import type { Link } from "../bus/link.ts";
 import { encodeMessage, type Links } from "../bus/links.ts";
 import {

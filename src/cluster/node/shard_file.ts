@@ -93,13 +93,13 @@ function parse(text: string): ShardNotes | undefined {
   if (content === undefined) return undefined;
   const { format, shard, copy, acceptedEpoch, epochs, record, endOffset } =
     content;
-  const isSound = format === FORMAT && typeof shard === "string" &&
+  const isValid = format === FORMAT && typeof shard === "string" &&
     typeof copy === "string" && isCount(acceptedEpoch) &&
     Array.isArray(epochs) &&
     epochs.every((one) =>
       isCount(Object(one).epoch) && isCount(Object(one).offset)
     );
-  if (!isSound) return undefined;
+  if (!isValid) return undefined;
   const { from, to } = Object(content.idle);
   return {
     shard,

@@ -34,7 +34,7 @@ import { shardKey } from "../topology/store_keys.ts";
 import type { Watermark } from "../../persistence/mod.ts";
 import type { ReplyGate } from "../../server/clients/reply_gate.ts";
 import { ShardOutbox } from "./shard_outbox.ts";
-import { abortedText, FailoverStory, problemText } from "./failover_story.ts";
+import { abortedText, FailoverLog, problemText } from "./failover_log.ts";
 import type {
   Direction,
   MasterAddress,
@@ -136,7 +136,7 @@ export class ShardRunner {
   readonly #member: ShardMember;
   readonly #recordKey: string;
   readonly #outbox: ShardOutbox;
-  readonly #story: FailoverStory;
+  readonly #failoverLog: FailoverLog;
   #watch: Watch | undefined = undefined;
   /** It did not answer last. */
   #isStoreAway = false;
@@ -174,7 +174,11 @@ export class ShardRunner {
       parts.send,
       parts.repeat,
     );
-    this.#story = new FailoverStory(parts.clock, parts.log, parts.onFailover);
+    this.#failoverLog = new FailoverLog(
+      parts.clock,
+      parts.log,
+      parts.onFailover,
+    );
     this.#member = new ShardMember(
       { settings, run, newCopy: () => parts.newId(), found, memory, pauses },
       parts.clock.monotonicMs(),
@@ -222,7 +226,7 @@ export class ShardRunner {
 
   /** When this server took the place of a master that it followed, in monotonic time. */
   get takenOverMs(): number {
-    return this.#story.takenOverMs;
+    return this.#failoverLog.takenOverMs;
   }
 
   /** Whether the data have all that this copy has acknowledged. */
@@ -378,7 +382,7 @@ export class ShardRunner {
       case "save":
         return save(action.saved);
       case "lead":
-        this.#story.noteElected(
+        this.#failoverLog.noteElected(
           action.epoch,
           action.lost.map(({ node }) => node),
         );
@@ -414,14 +418,14 @@ export class ShardRunner {
         if (action.note.kind === "failover-given-up") {
           this.#parts.onFailoverAborted?.(abortedText(action.note.reason));
         }
-        return this.#story.note(action.note);
+        return this.#failoverLog.note(action.note);
     }
   }
 
   #serve(executes: Executable | undefined): void {
     if (executes === this.#executes) return;
     this.#executes = executes;
-    if (executes === "all") this.#story.noteServing();
+    if (executes === "all") this.#failoverLog.noteServing();
     this.#parts.onService(executes);
   }
 
@@ -442,7 +446,7 @@ export class ShardRunner {
       action.kind === "take-stream" ? action.committedOffset : 0,
       copy !== undefined || replication.offset === 0,
     );
-    this.#story.noteFollowing();
+    this.#failoverLog.noteFollowing();
     replication.follow(addressOf(leader), {
       historyId: this.#historyOf(epoch),
       copy,

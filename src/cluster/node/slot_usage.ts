@@ -22,7 +22,7 @@ const MULTI_BYTES = 15;
 const COUNTED = SlotStatistic.cpu | SlotStatistic.net;
 
 /** Work that a slot's keys have made since somebody began to count. */
-export interface SlotFigures {
+export interface SlotMetrics {
   readonly microseconds: number;
   readonly bytesIn: number;
   readonly bytesOut: number;
@@ -35,7 +35,7 @@ export class SlotUsage implements CommandMeter {
   readonly #microseconds = new Float64Array(SLOT_COUNT);
   readonly #bytesIn = new Float64Array(SLOT_COUNT);
   readonly #bytesOut = new Float64Array(SLOT_COUNT);
-  /** There are figures. */
+  /** There are metrics. */
   #isUsed = false;
 
   constructor(server: SlotUsageHost, routing: Routing) {
@@ -47,7 +47,7 @@ export class SlotUsage implements CommandMeter {
     return (optionsOf(this.#server).clusterSlotStatsEnabled & COUNTED) !== 0;
   }
 
-  of(slot: number): SlotFigures {
+  of(slot: number): SlotMetrics {
     return {
       microseconds: Math.floor(this.#microseconds[slot]),
       bytesIn: this.#bytesIn[slot],

@@ -3,7 +3,7 @@
 import { StoreCompactor } from "../metadata_store/compactor.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { Server } from "../../server/server.ts";
-import type { ViewKeeper } from "./view_keeper.ts";
+import type { ViewTracker } from "./view_tracker.ts";
 import { optionsOf } from "../options.ts";
 
 type CompactionHost = Pick<Server, "config" | "log">;
@@ -12,15 +12,15 @@ type CompactionHost = Pick<Server, "config" | "log">;
 export function newCompactor(
   server: CompactionHost,
   store: Store,
-  keeper: ViewKeeper,
+  tracker: ViewTracker,
 ): StoreCompactor {
   return new StoreCompactor({
     store,
     log: server.log.cluster,
     policy: () => optionsOf(server).clusterStoreCompaction,
     isResponsible: () =>
-      [...keeper.view.nodes.values()].every(({ id, health }) =>
-        health !== "online" || id >= keeper.view.me
+      [...tracker.view.nodes.values()].every(({ id, health }) =>
+        health !== "online" || id >= tracker.view.me
       ),
   });
 }

@@ -4,7 +4,7 @@
  */
 
 import { sleep } from "../../base/sleep.ts";
-import type { TrimFigures } from "../topology/texts.ts";
+import type { TrimMetrics } from "../topology/texts.ts";
 import { type ClusterView, isElsewhere } from "../topology/view.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
 import type { LocalNode } from "./local_node.ts";
@@ -148,7 +148,7 @@ export class StrayKeys {
   }
 
   /** Progress of the removals, for CLUSTER INFO. */
-  get figures(): TrimFigures {
+  get metrics(): TrimMetrics {
     const view = this.#node.view;
     const trimmed = this.#removed + (this.#removal?.removed ?? 0);
     let keys = trimmed;

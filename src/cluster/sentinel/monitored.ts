@@ -28,7 +28,7 @@ export interface Monitored {
 }
 
 /** The options and facts with which a node reads its view. */
-export interface Viewpoint {
+export interface ViewOptions {
   readonly name: string;
   readonly namesHosts: boolean;
   readonly namesTlsPorts: boolean;
@@ -38,7 +38,7 @@ export interface Viewpoint {
   isLed(shard: ShardView): boolean;
 }
 
-export function monitoredOf(view: ClusterView, from: Viewpoint): Monitored {
+export function monitoredOf(view: ClusterView, from: ViewOptions): Monitored {
   const instanceOf = ({ id, facts, health }: NodeView): Instance => ({
     id,
     runId: facts.run,

@@ -35,7 +35,7 @@ const RECOVERY = 10;
  * The longer that lasts, the longer clients may wait in the end: else the slots would never
  * move while they write. One more `pauseMsMax` each such time, and how many there are.
  */
-const PATIENCE_MS = 2000;
+const BACKOFF_STEP_MS = 2000;
 const PAUSES_MAX = 10;
 
 /** The state machine of one slot migration at its source. */
@@ -249,7 +249,7 @@ export class OutgoingMove {
     const { nowMs, settings } = this.#state;
     const triedMs = Math.max(0, nowMs - this.#followsSinceMs);
     return settings.pauseMsMax *
-      Math.min(1 + triedMs / PATIENCE_MS, PAUSES_MAX);
+      Math.min(1 + triedMs / BACKOFF_STEP_MS, PAUSES_MAX);
   }
 
   /** Pauses when what is written now will soon be there. */

@@ -8,7 +8,7 @@ import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
 import { withOwners, withShard } from "./edits.ts";
 import { forget, replicate, replicateNobody } from "./members.ts";
 import type { SlotRange } from "../../base/slot_ranges.ts";
-import type { Standing } from "./standing.ts";
+import type { NodeState } from "./node_state.ts";
 
 /** CLUSTER ADDSLOTS, DELSLOTS and their kin. */
 interface OwnersRequest {
@@ -77,23 +77,25 @@ export interface Changed {
 export function change(
   document: ClusterDocument,
   request: DocumentRequest,
-  standing: Standing,
+  nodeState: NodeState,
 ): Changed | string {
-  const mine = shardOf(document, standing.node);
+  const mine = shardOf(document, nodeState.node);
   if (mine === undefined) {
     return "ERR This node is not currently part of a cluster";
   }
-  const isMaster = standing.isMaster(standing.node);
+  const isMaster = nodeState.isMaster(nodeState.node);
   switch (request.kind) {
     case "add slots":
     case "delete slots":
       return ok(setOwners(document, mine, request));
     case "keep keys":
       return ok(
-        isMaster ? keepKeys(document, mine, request.slots, standing) : document,
+        isMaster
+          ? keepKeys(document, mine, request.slots, nodeState)
+          : document,
       );
     case "flush slots":
-      if (standing.hasKeys()) {
+      if (nodeState.hasKeys()) {
         return "ERR DB must be empty to perform CLUSTER FLUSHSLOTS.";
       }
       return ok(
@@ -105,13 +107,13 @@ export function change(
     case "open slot":
     case "close slot":
     case "assign slot":
-      return ok(setSlot(document, mine, request, standing));
+      return ok(setSlot(document, mine, request, nodeState));
     case "forget":
-      return ok(forget(document, request.node, standing));
+      return ok(forget(document, request.node, nodeState));
     case "replicate":
-      return ok(replicate(document, request.master, standing));
+      return ok(replicate(document, request.master, nodeState));
     case "replicate nobody":
-      return ok(replicateNobody(document, standing));
+      return ok(replicateNobody(document, nodeState));
     case "set epoch":
       return ok(setEpoch(document, mine, request.epoch));
     case "bump epoch":
@@ -185,7 +187,7 @@ function keepKeys(
   document: ClusterDocument,
   mine: Shard,
   slots: readonly number[],
-  { isMaster }: Standing,
+  { isMaster }: NodeState,
 ): ClusterDocument {
   const { owners, shards } = document;
   const free = new Set(slots.filter((slot) => owners[slot] === undefined));
@@ -209,29 +211,29 @@ function setSlot(
   document: ClusterDocument,
   mine: Shard,
   request: OpenRequest | CloseRequest | AssignRequest,
-  standing: Standing,
+  nodeState: NodeState,
 ): ClusterDocument | string {
   const { slot } = request;
-  if (!standing.isMaster(standing.node)) {
+  if (!nodeState.isMaster(nodeState.node)) {
     // Tools go on telling a master that has become a replica as its last slot left.
     if (request.kind === "assign slot" && isAssigned(document, request)) {
       return document;
     }
     return "ERR Please use SETSLOT only with masters.";
   }
-  if (standing.isMoving(slot)) {
+  if (nodeState.isMoving(slot)) {
     return `ERR Slot ${slot} is currently in an active atomic slot migration. CLUSTER SETSLOT cannot be used at this time. To perform a legacy slot migration instead, first cancel the ongoing task with CLUSTER MIGRATION CANCEL`;
   }
-  if (standing.hasLeftOvers(slot)) {
+  if (nodeState.hasLeftOvers(slot)) {
     return `ERR There is a pending trim job for slot ${slot}. Most probably, this is due to a failed atomic slot migration. CLUSTER SETSLOT cannot be used at this time. Please retry later once the trim job is completed.`;
   }
   switch (request.kind) {
     case "open slot":
-      return openSlot(document, mine, request, standing);
+      return openSlot(document, mine, request, nodeState);
     case "close slot":
       return closeSlot(document, mine, slot);
     case "assign slot":
-      return assignSlot(document, mine, request, standing);
+      return assignSlot(document, mine, request, nodeState);
   }
 }
 
@@ -239,7 +241,7 @@ function openSlot(
   document: ClusterDocument,
   mine: Shard,
   { side, slot, node }: OpenRequest,
-  { isMaster, otherDatabaseOf }: Standing,
+  { isMaster, otherDatabaseOf }: NodeState,
 ): ClusterDocument | string {
   const isMigrating = side === "migrating";
   const isMine = document.owners[slot] === mine.id;
@@ -267,7 +269,7 @@ function assignSlot(
   document: ClusterDocument,
   mine: Shard,
   { slot, node }: AssignRequest,
-  { isMaster, keysIn }: Standing,
+  { isMaster, keysIn }: NodeState,
 ): ClusterDocument | string {
   const target = shardOf(document, node);
   if (target === undefined) return `ERR Unknown node ${node}`;

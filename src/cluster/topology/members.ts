@@ -8,13 +8,13 @@ import {
   shardOf,
 } from "./document.ts";
 import { withOwners } from "./edits.ts";
-import type { Standing } from "./standing.ts";
+import type { NodeState } from "./node_state.ts";
 
 /** CLUSTER FORGET: the cluster goes on without a node. An error text if that may not be. */
 export function forget(
   document: ClusterDocument,
   node: string,
-  { node: me, isMaster, hasLeft }: Standing,
+  { node: me, isMaster, hasLeft }: NodeState,
 ): ClusterDocument | string {
   const shard = shardOf(document, node);
   if (shard === undefined) {
@@ -64,7 +64,7 @@ function without(
 export function replicate(
   document: ClusterDocument,
   master: string,
-  { node: me, isMaster, hasKeys }: Standing,
+  { node: me, isMaster, hasKeys }: NodeState,
 ): ClusterDocument | string {
   const target = shardOf(document, master);
   if (target === undefined) return `ERR Unknown node ${master}`;
@@ -89,7 +89,7 @@ export function replicate(
 /** CLUSTER REPLICATE NO ONE: a replica leaves its shard for a new one without slots. */
 export function replicateNobody(
   document: ClusterDocument,
-  { node: me, isMaster, newId }: Standing,
+  { node: me, isMaster, newId }: NodeState,
 ): ClusterDocument {
   if (isMaster(me)) return document;
   const left = withoutNode(document, me);

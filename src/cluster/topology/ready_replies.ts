@@ -5,7 +5,7 @@
 
 import type { Approach } from "./endpoints.ts";
 import {
-  type CopyFigures,
+  type CopyMetrics,
   type LinkFacts,
   linksReply,
   membersReply,
@@ -13,7 +13,7 @@ import {
   slotsReply,
 } from "./replies.ts";
 import { encodeReply, type ReplyValue } from "./resp.ts";
-import { type InfoFigures, infoLines, nodesText } from "./texts.ts";
+import { infoLines, type InfoMetrics, nodesText } from "./texts.ts";
 import type { ClusterView, ShardView } from "./view.ts";
 
 /** Names of the replies, as those of CLUSTER's subcommands. */
@@ -26,7 +26,7 @@ export type ReadyReply =
   | "members";
 
 /** Facts besides the view, which replies may tell a little late. */
-export interface PassingFigures extends CopyFigures, InfoFigures {
+export interface LiveMetrics extends CopyMetrics, InfoMetrics {
   /** The shards with the slots that clients are sent there for, if those differ from the view's. */
   listedShards?(): readonly ShardView[];
   links(): readonly LinkFacts[];
@@ -50,12 +50,12 @@ interface Kept {
 /** Caches the encoded replies of `CLUSTER SLOTS` and related commands for one view. */
 export class ReadyReplies {
   readonly #view: ClusterView;
-  readonly #figures: PassingFigures;
+  readonly #metrics: LiveMetrics;
   readonly #kept = new Map<string, Kept>();
 
-  constructor(view: ClusterView, figures: PassingFigures) {
+  constructor(view: ClusterView, metrics: LiveMetrics) {
     this.#view = view;
-    this.#figures = figures;
+    this.#metrics = metrics;
   }
 
   /**
@@ -86,29 +86,29 @@ export class ReadyReplies {
 
   /** The lines of CLUSTER INFO. */
   infoLines(): string[] {
-    return infoLines(this.#view, this.#figures);
+    return infoLines(this.#view, this.#metrics);
   }
 
   get #listed(): Pick<ClusterView, "shards"> {
-    return { shards: this.#figures.listedShards?.() ?? this.#view.shards };
+    return { shards: this.#metrics.listedShards?.() ?? this.#view.shards };
   }
 
   #make(name: ReadyReply, approach: Approach): ReplyValue {
     const view = this.#view;
-    const figures = this.#figures;
+    const metrics = this.#metrics;
     switch (name) {
       case "slots":
-        return slotsReply(this.#listed, approach, figures);
+        return slotsReply(this.#listed, approach, metrics);
       case "shards":
-        return shardsReply(view, approach, figures);
+        return shardsReply(view, approach, metrics);
       case "nodes":
-        return { text: nodesText(view, approach, figures) };
+        return { text: nodesText(view, approach, metrics) };
       case "info":
         return { text: `${this.infoLines().join("\r\n")}\r\n` };
       case "members":
         return membersReply(view, approach);
       case "links":
-        return linksReply(figures.links());
+        return linksReply(metrics.links());
     }
   }
 }

@@ -8,7 +8,7 @@ import type { ReplyValue } from "./resp.ts";
 import type { ClusterView, NodeView } from "./view.ts";
 
 /** How far the copies of nodes are, as far as this node knows. */
-export interface CopyFigures {
+export interface CopyMetrics {
   /** Position in the stream of replication; 0: the node has no data yet. */
   offsetOf(node: string): number;
 }
@@ -28,7 +28,7 @@ export interface LinkFacts {
 export function slotsReply(
   { shards }: Pick<ClusterView, "shards">,
   approach: Approach,
-  { offsetOf }: CopyFigures,
+  { offsetOf }: CopyMetrics,
 ): ReplyValue {
   const rows = shards.flatMap((shard) => {
     const replicas = shard.replicas.filter(({ id, health }) =>
@@ -64,15 +64,15 @@ function endpointReply(
 export function shardsReply(
   { shards }: ClusterView,
   approach: Approach,
-  figures: CopyFigures,
+  metrics: CopyMetrics,
 ): ReplyValue {
   return shards.map(({ master, replicas, slots }) =>
     new Map<string, ReplyValue>([
       ["slots", slots.flatMap(({ first, last }) => [first, last])],
       ["nodes", [
-        nodeReply(master, "master", approach, figures),
+        nodeReply(master, "master", approach, metrics),
         ...replicas.map((node) =>
-          nodeReply(node, "replica", approach, figures)
+          nodeReply(node, "replica", approach, metrics)
         ),
       ]],
     ])
@@ -83,7 +83,7 @@ function nodeReply(
   { id, facts, health }: NodeView,
   role: "master" | "replica",
   approach: Approach,
-  { offsetOf }: CopyFigures,
+  { offsetOf }: CopyMetrics,
 ): ReplyValue {
   const { ip, port, tlsPort, hostname, zone } = facts;
   const offset = offsetOf(id);

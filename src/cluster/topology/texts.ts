@@ -79,28 +79,28 @@ function openSlots({ migrating, importing }: ShardView): string[] {
 }
 
 /** The deletion of keys whose slots have gone to other shards; one job runs at a time. */
-export interface TrimFigures {
+export interface TrimMetrics {
   /** Keys of the running job, and those of them that are deleted; 0 without a job. */
   readonly keys: number;
   readonly trimmed: number;
   readonly completedJobs: number;
 }
 
-/** Figures that CLUSTER INFO reports besides the view. */
-export interface InfoFigures {
+/** Metrics that CLUSTER INFO reports besides the view. */
+export interface InfoMetrics {
   /** How often a link was closed, because too much waited for the node. */
   linkOverflows(): number;
   /** Slot migrations from or to this node that have not ended. */
   activeMigrations(): number;
-  trim(): TrimFigures;
+  trim(): TrimMetrics;
   /** Whether this node's shard does not serve, although the view says that it does. */
   isShardDown?(): boolean;
 }
 
 /** The lines of CLUSTER INFO. There is no gossip, so its messages are not counted. */
-export function infoLines(view: ClusterView, figures: InfoFigures): string[] {
+export function infoLines(view: ClusterView, metrics: InfoMetrics): string[] {
   const slots = { online: 0, suspected: 0, failed: 0 };
-  const down = figures.isShardDown?.() ? view.myShard : undefined;
+  const down = metrics.isShardDown?.() ? view.myShard : undefined;
   for (const shard of view.shards) {
     slots[shard === down ? "failed" : shard.master.health] += shard.slotCount;
   }
@@ -119,19 +119,19 @@ export function infoLines(view: ClusterView, figures: InfoFigures): string[] {
     `cluster_my_epoch:${view.myShard.epoch}`,
     "cluster_stats_messages_sent:0",
     "cluster_stats_messages_received:0",
-    `total_cluster_links_buffer_limit_exceeded:${figures.linkOverflows()}`,
-    ...migrationLines(figures),
+    `total_cluster_links_buffer_limit_exceeded:${metrics.linkOverflows()}`,
+    ...migrationLines(metrics),
     // Valkey's fields. It calls the masters of slots voting nodes.
     ...healthLines("nodes", [...view.nodes.values()]),
     ...healthLines("voting_nodes", masters.map(({ master }) => master)),
   ];
 }
 
-function migrationLines(figures: InfoFigures): string[] {
-  const { keys, trimmed, completedJobs } = figures.trim();
+function migrationLines(metrics: InfoMetrics): string[] {
+  const { keys, trimmed, completedJobs } = metrics.trim();
   const running = keys > 0 ? 1 : 0;
   return [
-    `active_tasks:${figures.activeMigrations()}`,
+    `active_tasks:${metrics.activeMigrations()}`,
     `active_trim_running:${running}`,
     `active_trim_current_job_keys:${keys}`,
     `active_trim_current_job_trimmed:${trimmed}`,

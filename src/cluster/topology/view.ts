@@ -21,7 +21,7 @@ import {
 export type Health = "online" | "suspected" | "failed";
 
 /** Health of a node, as far as it is known. */
-export interface Attendance {
+export interface Liveness {
   readonly health: Health;
   /** Since when it is known to run, or to be missing; milliseconds of Unix time. */
   readonly sinceMs: number;
@@ -44,13 +44,13 @@ export interface ViewSources {
   /** By shard. Where there is none, the first node of the shard leads. */
   readonly leaders: ReadonlyMap<string, Leadership>;
   readonly facts: ReadonlyMap<string, NodeFacts>;
-  attendanceOf(node: string): Attendance;
+  livenessOf(node: string): Liveness;
   /** `cluster-require-full-coverage`: one slot that nobody serves stops all. */
   readonly needsAllSlots: boolean;
 }
 
 /** A node as others see it. */
-export interface NodeView extends Attendance {
+export interface NodeView extends Liveness {
   readonly id: string;
   readonly facts: NodeFacts;
 }
@@ -181,14 +181,14 @@ export function viewOf(sources: ViewSources): ClusterView | undefined {
 function shardView(
   { id, nodes, epoch, migrating, importing }: Shard,
   slots: readonly SlotRange[],
-  { leaders, facts, attendanceOf }: ViewSources,
+  { leaders, facts, livenessOf }: ViewSources,
 ): ShardView {
   const leadership = leaders.get(id);
   const leader = leadership !== undefined && nodes.includes(leadership.node)
     ? leadership.node
     : nodes[0];
   const nodeView = (node: string): NodeView => ({
-    ...attendanceOf(node),
+    ...livenessOf(node),
     id: node,
     facts: facts.get(node) ?? UNKNOWN_FACTS,
   });

@@ -169,9 +169,9 @@ export class ClusterCatalog implements CatalogDocument {
 
   /** The catalog that a change is based on. */
   #current(): Catalog {
-    const { catalog: { store }, keeper } = this.#node;
+    const { catalog: { store }, tracker } = this.#node;
     if (store.get(SEARCH_ID) === undefined) {
-      const key = searchKey(keeper.membership.cluster);
+      const key = searchKey(tracker.membership.cluster);
       const problem = newerFormatOf("search", store.textOf(SEARCH_ID)!) ??
         `The search catalog in the cluster store is corrupt. Delete its key ${key}`;
       throw new SearchError(`ERR ${problem}`, null);

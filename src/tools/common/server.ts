@@ -11,7 +11,7 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp/client.ts";
-import { withOwnKeyspace } from "../../cluster/topology/keyspace_figures.ts";
+import { withOwnKeyspace } from "../../cluster/topology/keyspace_counts.ts";
 import { OWN_NAMES_CAPABILITY } from "../../replication/protocol/mod.ts";
 import { addressText, type Endpoint } from "./address.ts";
 

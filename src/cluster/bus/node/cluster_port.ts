@@ -6,7 +6,7 @@
 import { busPortOf } from "../../../base/address.ts";
 import { ConnectError } from "../../../base/connect_error.ts";
 import type { ConnectTarget, Stream } from "../../../base/interfaces.ts";
-import type { Secrets } from "../greeting.ts";
+import type { Secrets } from "../handshake.ts";
 import { Links, type LinksParts } from "../links.ts";
 import { ServicePort } from "../../../server/clients/service_port.ts";
 import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";

@@ -1,7 +1,7 @@
 /** The secret by which the nodes of a cluster know each other. */
 
 import { toBytes } from "../../../base/byte_string.ts";
-import type { Secrets } from "../greeting.ts";
+import type { Secrets } from "../handshake.ts";
 import { keptSecret } from "../secret.ts";
 import { CLUSTER_OPTIONS, GENERATED_SECRET, optionsOf } from "../../options.ts";
 import type { Services } from "../../../framework/services.ts";

@@ -1,13 +1,13 @@
 /**
  * The executing thread's side of the heartbeat thread
  * (src/cluster/bus/heartbeat_sender.ts): starts it when the shard has other nodes,
- * keeps its plan up to date, and beats the pulse that it watches.
+ * keeps its plan up to date, and beats the progress counter that it watches.
  */
 
 import { FileError } from "../../../base/file_error.ts";
 import type { WorkerLine } from "../../../base/platform.ts";
 import type { HeartbeatPlan } from "../heartbeat_sender.ts";
-import { Pulse } from "../pulse.ts";
+import { ProgressCounter } from "../progress_counter.ts";
 import {
   TLS_RELOAD_OPTIONS,
   TlsFileError,
@@ -40,7 +40,7 @@ const FOLLOWED_OPTIONS = [
  * that was answered, and a replica is removed five after it at the earliest.
  */
 const INTERVALS = 10;
-/** The most intervals between two beats of the pulse. The shard's heartbeats come every two. */
+/** The most intervals between two beats of the progress counter. The shard's heartbeats come every two. */
 const BEAT_INTERVALS = 2.2;
 /** T is the master's option, which may be shorter than this node's. */
 const INTERVAL_MS_MAX = 50;
@@ -57,7 +57,7 @@ export class HeartbeatThread {
   #peers: ReadonlyMap<string, NodeAddress> = new Map();
   #line: WorkerLine | undefined = undefined;
   /** Made when it is first needed, since some runtimes have no shared memory. */
-  #pulse: Pulse | undefined = undefined;
+  #progress: ProgressCounter | undefined = undefined;
   /** The longest time between two beats; undefined while nobody watches them. */
   #beatMs: number | undefined = undefined;
   #cancelBeat: (() => void) | undefined = undefined;
@@ -97,17 +97,17 @@ export class HeartbeatThread {
     if (this.#peers.has(node)) this.#update();
   }
 
-  /** Beats the pulse. While that is done with each heartbeat of the shard, its timer never fires. */
+  /** Beats the progress counter. While that is done with each heartbeat of the shard, its timer never fires. */
   readonly beat = (): void => {
     this.#cancelBeat?.();
     if (this.#beatMs === undefined) return;
-    this.#pulse!.beat(this.#server.clock.nowMs());
+    this.#progress!.beat(this.#server.clock.nowMs());
     this.#cancelBeat = this.#server.setTimer(this.beat, this.#beatMs);
   };
 
   /** No heartbeats are sent for a stall that begins in this turn. */
   mute(): void {
-    this.#pulse?.mute();
+    this.#progress?.mute();
   }
 
   close(): void {
@@ -127,7 +127,7 @@ export class HeartbeatThread {
     this.beat();
     if (this.#line !== undefined) {
       this.#line.send(plan);
-      this.#pulse!.interrupt();
+      this.#progress!.interrupt();
     } else if (plan.targets.size > 0) {
       this.#isPending = true;
       start(plan).then(
@@ -177,7 +177,7 @@ export class HeartbeatThread {
         targets: new Map(
           peers.map(([node, at]) => [node, this.#port.targetOf(at)]),
         ),
-        pulse: (this.#pulse ??= new Pulse()).memory,
+        progress: (this.#progress ??= new ProgressCounter()).memory,
         beatMs: BEAT_INTERVALS * intervalMs,
         intervalMs,
         limitMs,

@@ -4,7 +4,7 @@ import { userWithRights } from "../../../acl/mod.ts";
 import { FileError } from "../../../base/file_error.ts";
 import { equalsDigest } from "../../../base/sha256.ts";
 import type { Server } from "../../../server/server.ts";
-import type { Secrets } from "../greeting.ts";
+import type { Secrets } from "../handshake.ts";
 import { NODE_USER, nodePassword } from "../node_login.ts";
 
 type NodeLoginHost = Pick<Server, "access" | "renamed" | "table">;

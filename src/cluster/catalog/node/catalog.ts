@@ -11,7 +11,7 @@ import type { Scripting } from "../../../scripting/node/scripting.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Links } from "../../bus/links.ts";
 import { StoreError } from "../../metadata_store/store.ts";
-import type { ViewKeeper } from "../../node/view_keeper.ts";
+import type { ViewTracker } from "../../node/view_tracker.ts";
 import { optionsOf } from "../../options.ts";
 import {
   batches,
@@ -92,7 +92,7 @@ export class Catalog {
   /** Called when it has applied entries. */
   onReady: () => void = () => {};
   readonly #server: CatalogHost;
-  readonly #keeper: ViewKeeper;
+  readonly #tracker: ViewTracker;
   readonly #node: CatalogNode;
   /** The items whose entries have not been applied. */
   readonly #pending = new Set<string>();
@@ -119,28 +119,28 @@ export class Catalog {
   constructor(
     server: CatalogHost,
     scripting: Scripting,
-    keeper: ViewKeeper,
+    tracker: ViewTracker,
     links: Links,
     node: CatalogNode,
   ) {
     const warn = (message: string): void => server.log.cluster.warning(message);
     const path = catalogPathOf(optionsOf(server).clusterConfigFile);
     this.#server = server;
-    this.#keeper = keeper;
+    this.#tracker = tracker;
     this.#node = node;
-    this.#cluster = keeper.membership.cluster;
+    this.#cluster = tracker.membership.cluster;
     this.parts = partsOf(server, scripting, node.mayWrite, () => this.document);
     this.copy = new CatalogCopy(server.files, path, warn);
     this.edits = new FileEdits(this.copy, this.parts, warn);
-    this.store = new CatalogStore(keeper.mirror, () => this.#cluster, warn);
-    this.peers = new CatalogPeers(keeper, links, {
+    this.store = new CatalogStore(tracker.mirror, () => this.#cluster, warn);
+    this.peers = new CatalogPeers(tracker, links, {
       cluster: () => this.#cluster,
       entries: () => this.isCaughtUp ? this.copy.all() : undefined,
       merge: (entry) => this.merge(entry),
       onPulled: () => this.isCaughtUp = true,
       whenKept: (entries) => this.#confirm(entries),
     });
-    keeper.onKeys = (keys) => {
+    tracker.onKeys = (keys) => {
       if (!this.#hasReadStore) return;
       this.#mergeStored(
         keys.flatMap((key) => idOfKey(this.#cluster, key) ?? []),
@@ -161,7 +161,7 @@ export class Catalog {
   }
 
   get #owner(): { cluster: string; node: string } {
-    return { cluster: this.#cluster, node: this.#keeper.view.me };
+    return { cluster: this.#cluster, node: this.#tracker.view.me };
   }
 
   close(): void {
@@ -231,7 +231,7 @@ export class Catalog {
 
   /** To be called with each new view. */
   follow(): void {
-    const { membership: { cluster }, mirror, view } = this.#keeper;
+    const { membership: { cluster }, mirror, view } = this.#tracker;
     const hasSlots = view.myShard.slotCount > 0;
     if (!this.#hasReadStore) this.#hadSlots = hasSlots;
     if (cluster !== this.#cluster && mirror.isRead) this.#enter(cluster);
@@ -405,7 +405,7 @@ export class Catalog {
       // A replica gets functions from its leader.
       const isWaiting = (id: string): boolean =>
         this.#pending.has(id) &&
-        (this.#keeper.view.isMaster || this.#isChanging(id));
+        (this.#tracker.view.isMaster || this.#isChanging(id));
       if (this.#isClosed || !ids.some(isWaiting)) break;
     }
     if (entries.some(({ part }) => part === "options")) await config.settling;

@@ -4,7 +4,7 @@ import { STORE_OPERATIONS_MAX } from "../../../base/limits.ts";
 import { sleep, within } from "../../../base/sleep.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Entry } from "../../metadata_store/store.ts";
-import type { ViewKeeper } from "../../node/view_keeper.ts";
+import type { ViewTracker } from "../../node/view_tracker.ts";
 import {
   batches,
   type CatalogEntry,
@@ -54,15 +54,15 @@ export interface LocalCatalog {
 
 /** Sends changes to the other nodes, and pulls the entries of each node that connects. */
 export class CatalogPeers {
-  readonly #keeper: ViewKeeper;
+  readonly #tracker: ViewTracker;
   readonly #links: Links;
   readonly #local: LocalCatalog;
   /** The nodes whose entries have all been merged since they connected. */
   readonly #pulled = new Set<string>();
   readonly #pulling = new Map<string, Promise<void>>();
 
-  constructor(keeper: ViewKeeper, links: Links, local: LocalCatalog) {
-    this.#keeper = keeper;
+  constructor(tracker: ViewTracker, links: Links, local: LocalCatalog) {
+    this.#tracker = tracker;
     this.#links = links;
     this.#local = local;
     links.answer(CHANGED, (text) => this.#receive(text));
@@ -71,7 +71,7 @@ export class CatalogPeers {
   }
 
   get #others(): string[] {
-    const { nodes, me } = this.#keeper.view;
+    const { nodes, me } = this.#tracker.view;
     return [...nodes.keys()].filter((node) => node !== me);
   }
 
@@ -143,7 +143,7 @@ export class CatalogPeers {
   announce(entries: readonly CatalogEntry[]): Promise<Confirmation> {
     const stored = entries.map((entry): Entry => {
       const key = keyOf(this.#local.cluster(), idOf(entry));
-      const [value, known] = [storedText(entry), this.#keeper.mirror.get(key)];
+      const [value, known] = [storedText(entry), this.#tracker.mirror.get(key)];
       return known?.value === value ? known : { key, value, revision: 0 };
     });
     const question = entries[0].part === "search" ? SEARCH_CHANGED : CHANGED;
@@ -151,7 +151,7 @@ export class CatalogPeers {
   }
 
   async #receive(text: string): Promise<string> {
-    this.#keeper.catchUp();
+    this.#tracker.catchUp();
     const stored: Entry[] = JSON.parse(text);
     const entries = stored.flatMap(({ key, value }) => {
       const id = idOfKey(this.#local.cluster(), key);
@@ -164,7 +164,7 @@ export class CatalogPeers {
 
   /** Asks each other node until it answers, or has gone. An empty answer means "on disk". */
   async confirm(question: string, text: string): Promise<Confirmation> {
-    this.#keeper.catchUp();
+    this.#tracker.catchUp();
     const others = this.#others;
     const answers = await Promise.all(
       others.map((node) => this.#ask(node, question, text)),
@@ -178,7 +178,7 @@ export class CatalogPeers {
   }
 
   #runs(node: string): boolean {
-    return this.#keeper.view.nodes.get(node)?.health === "online";
+    return this.#tracker.view.nodes.get(node)?.health === "online";
   }
 
   async #ask(

@@ -7,7 +7,7 @@ import type { Links } from "../../bus/links.ts";
 import {
   ownKeyspaceField,
   summedKeyspace,
-} from "../../topology/keyspace_figures.ts";
+} from "../../topology/keyspace_counts.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import type { Server } from "../../../server/server.ts";
 import type { WholeKeyspace } from "../../../framework/services.ts";
@@ -16,7 +16,7 @@ const QUESTION = "keyspace";
 /** INFO waits so long for a shard, and then uses its last answer. */
 const ANSWER_MS_MAX = 250;
 
-/** Asks the other shards for their figures, and remembers their last answers. */
+/** Asks the other shards for their metrics, and remembers their last answers. */
 export class ClusterKeyspace {
   readonly #server: Server;
   readonly #links: Links;
@@ -31,7 +31,7 @@ export class ClusterKeyspace {
     links.answer(QUESTION, () => keyspaceLines(server).join("\n"));
   }
 
-  /** Blocks the client until the figures are there. False if no other shard has slots. */
+  /** Blocks the client until the metrics are there. False if no other shard has slots. */
   gather(
     call: Call,
     view: ClusterView,

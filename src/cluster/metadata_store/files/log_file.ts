@@ -15,10 +15,10 @@ import type { TableImage } from "../table.ts";
 import {
   decodeLines,
   encodeImage,
-  encodeWish,
+  encodeProposal,
   imageOf,
   type LogPart,
-  type WishRecord,
+  type ProposalRecord,
 } from "./log_record.ts";
 
 /** Appends to one file of the log, and reads what others have appended. */
@@ -82,12 +82,12 @@ export class LogFile {
   }
 
   /** Rejects with `FileError` if nobody will ever take this line. One at a time. */
-  write(record: WishRecord): Promise<void> {
-    return this.#writer.writeInBackground(encodeWish(record));
+  write(record: ProposalRecord): Promise<void> {
+    return this.#writer.writeInBackground(encodeProposal(record));
   }
 
   /** Resolves to the lines that were not read before, when the disk has them. */
-  async read(): Promise<readonly WishRecord[]> {
+  async read(): Promise<readonly ProposalRecord[]> {
     const { sizeBytes } = this.#reader.stat();
     if (sizeBytes === this.#seenBytes) return [];
     if (this.#isDoubtful) {
@@ -102,16 +102,16 @@ export class LogFile {
     const { records, byteCount } = this.#decode(sizeBytes);
     this.#seenBytes = sizeBytes;
     this.#takenBytes += byteCount;
-    if (this.#image !== undefined) return records as readonly WishRecord[];
+    if (this.#image !== undefined) return records as readonly ProposalRecord[];
     this.#image = imageOf(records[0]);
     this.#imageBytes = encodeImage(this.#image).length;
-    return records.slice(1) as readonly WishRecord[];
+    return records.slice(1) as readonly ProposalRecord[];
   }
 
   /** The lines that have not been read, whether the disk has them or not. */
-  readUnsynced(): readonly WishRecord[] {
+  readUnsynced(): readonly ProposalRecord[] {
     const { records } = this.#decode(this.#reader.stat().sizeBytes);
-    return records as readonly WishRecord[];
+    return records as readonly ProposalRecord[];
   }
 
   #decode(sizeBytes: number): LogPart {

@@ -12,7 +12,7 @@ import { makeDurableDirectory } from "../../../base/replace_file.ts";
 import { StoreError } from "../store.ts";
 import type { TableImage } from "../table.ts";
 import { LogFile } from "./log_file.ts";
-import { encodeImage, type WishRecord } from "./log_record.ts";
+import { encodeImage, type ProposalRecord } from "./log_record.ts";
 
 /** Others may remove or make files while one is looked for, but not for ever. */
 const TRIES_MAX = 10;
@@ -37,7 +37,7 @@ export interface OpenLog {
   readonly file: LogFile;
   readonly number: number;
   /** Its lines up to now. */
-  readonly records: readonly WishRecord[];
+  readonly records: readonly ProposalRecord[];
 }
 
 /** Creates and opens the numbered files of the log. Every method throws `FileError` or {@linkcode StoreError}. */

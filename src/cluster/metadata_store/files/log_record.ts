@@ -28,7 +28,7 @@ const HEAD_BYTES_MAX = CHECK_DIGITS + 12;
 const encoder = new TextEncoder();
 
 /** Changes of the store that a process may ask for. */
-export type Wish =
+export type Proposal =
   | { readonly transaction: Transaction }
   | { readonly begin: LeaseTerms }
   /** Id of a lease that is to end. */
@@ -36,13 +36,13 @@ export type Wish =
   /** Nothing behind this line counts: another file goes on from here. */
   | { readonly seal: true };
 
-/** A wish in the log. */
-export interface WishRecord {
+/** A proposal in the log. */
+export interface ProposalRecord {
   /** No other's. */
   readonly id: string;
   /** Revision of the store that its writer knew. */
   readonly known: number;
-  readonly wish: Wish;
+  readonly wish: Proposal;
 }
 
 function encodeLine(record: object): Uint8Array<ArrayBuffer> {
@@ -55,8 +55,10 @@ function checkOf(bytes: Uint8Array): string {
   return sha1(bytes).toHex().slice(0, CHECK_DIGITS);
 }
 
-/** A line for a wish. */
-export function encodeWish(record: WishRecord): Uint8Array<ArrayBuffer> {
+/** A line for a proposal. */
+export function encodeProposal(
+  record: ProposalRecord,
+): Uint8Array<ArrayBuffer> {
   return encodeLine(record);
 }
 

@@ -1,7 +1,7 @@
 /**
  * The log that all processes of a store in files share, and the table that it makes.
  *
- * A process that wants a change appends it, as a wish, and reads on until there: the
+ * A process that wants a change appends it, as a proposal, and reads on until there: the
  * table as it is at that place decides what becomes of it, for all who read it. So
  * nobody locks anything, and a process that is killed or stopped is in nobody's way.
  *
@@ -17,14 +17,14 @@ import { NewerStoreError, type Outcome, StoreError } from "../store.ts";
 import { type Step, StoreTable } from "../table.ts";
 import type { LogFile } from "./log_file.ts";
 import { type LogFolder, type OpenLog, passOver } from "./log_folder.ts";
-import type { Wish, WishRecord } from "./log_record.ts";
+import type { Proposal, ProposalRecord } from "./log_record.ts";
 
 /** A file is sealed when it is so many times as long as the table that it begins with. */
 const GROWTH_MAX = 4;
 
-/** A wish of this process, until its outcome is known. */
+/** A proposal of this process, until its outcome is known. */
 interface Asked {
-  readonly wish: Wish;
+  readonly wish: Proposal;
   readonly tell: (outcome: Outcome) => void;
   /** It stands in the file, and its outcome is still to be read there. */
   isWritten: boolean;
@@ -43,7 +43,7 @@ export class SharedLog {
   #number = 0;
   /** That file has been read up to its seal. */
   #isSealed = false;
-  /** By their ids: wishes that wait for a turn, and those of this turn. */
+  /** By their ids: proposals that wait for a turn, and those of this turn. */
   #waiting = new Map<string, Asked>();
   #served = new Map<string, Asked>();
   /** Resolves when the turns up to now are over. */
@@ -79,7 +79,7 @@ export class SharedLog {
   }
 
   /** Never rejects. */
-  ask(wish: Wish): Promise<Outcome> {
+  ask(wish: Proposal): Promise<Outcome> {
     return new Promise((tell) => {
       const id = randomId(this.#random);
       this.#waiting.set(id, { wish, tell, isWritten: false });
@@ -185,7 +185,7 @@ export class SharedLog {
   }
 
   /** Applies lines that are on the disk, and tells the outcomes of those that are its own. */
-  #take(records: readonly WishRecord[]): void {
+  #take(records: readonly ProposalRecord[]): void {
     try {
       this.#isSealed = replay(this.table, records, (id, outcome) => {
         this.#served.get(id)?.tell(outcome);
@@ -224,7 +224,7 @@ export class SharedLog {
    * Resolves to false if there can be none for now, and nobody needs one.
    * @param rest lines of this file that the disk may lack
    */
-  async #goOn(rest: readonly WishRecord[] = []): Promise<boolean> {
+  async #goOn(rest: readonly ProposalRecord[] = []): Promise<boolean> {
     const end = new StoreTable(this.table.image());
     replay(end, rest, () => {});
     let next: OpenLog;
@@ -260,7 +260,7 @@ export class SharedLog {
  */
 function replay(
   table: StoreTable,
-  records: readonly WishRecord[],
+  records: readonly ProposalRecord[],
   tell: (id: string, outcome: Outcome) => void,
 ): boolean {
   for (const { id, known, wish } of records) {
@@ -283,7 +283,7 @@ function replay(
 
 function planOf(
   table: StoreTable,
-  wish: Exclude<Wish, { readonly seal: true }>,
+  wish: Exclude<Proposal, { readonly seal: true }>,
 ): Step | string {
   if ("transaction" in wish) return table.planCommit(wish.transaction);
   return "begin" in wish

@@ -99,7 +99,7 @@ export class SentinelPort {
       server.access.users.default;
     return {
       id: view.me,
-      // The port allows strangers no more than the server does.
+      // The port allows unauthenticated clients no more than the server does.
       mayFailOver: isAuthenticated ||
         isEnabled && isPasswordFree && runsEverything,
       isStoreAvailable: health.storeState === "available",

@@ -35,7 +35,7 @@ export class LeftOvers {
   /** As far as is known; undefined as long as the store has not been read. */
   get slots(): ReadonlySet<number> | undefined {
     const { journal: { leftOvers } } = this.#node;
-    const { mirror } = this.#node.keeper;
+    const { mirror } = this.#node.tracker;
     if (!mirror.isRead) return undefined;
     const stored = this.#stored;
     return stored.size === 0 ? leftOvers : new Set([...stored, ...leftOvers]);
@@ -43,7 +43,7 @@ export class LeftOvers {
 
   /** The slots in the store's key. */
   get #stored(): ReadonlySet<number> {
-    const { mirror } = this.#node.keeper;
+    const { mirror } = this.#node.tracker;
     const text = mirror.get(leftOversKey(this.#node.view.myShard.id))?.value ??
       "";
     if (text !== this.#text) {
@@ -80,7 +80,7 @@ export class LeftOvers {
   /** The keys of these slots are gone, or the shard's own. */
   async remove(slots: readonly number[]): Promise<void> {
     const unmarked = this.#node.journal.markLeftOvers(slots, false);
-    const { mirror } = this.#node.keeper;
+    const { mirror } = this.#node.tracker;
     const gone = new Set(slots);
     while (!this.#isClosed && !this.#stored.isDisjointFrom(gone)) {
       const key = leftOversKey(this.#node.view.myShard.id);

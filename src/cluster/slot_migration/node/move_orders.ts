@@ -25,7 +25,7 @@ export const WANTED = "slots-wanted";
 export const UNWANTED = "slots-unwanted";
 
 /** Slots that a shard wants. */
-export interface Wish {
+export interface ImportOrder {
   readonly move: string;
   readonly slots: readonly number[];
   /** Id of the shard. */
@@ -36,13 +36,13 @@ const RETRY_MS = 500;
 /** A client waits so long for the store to record an order or its removal. */
 const RECORD_MS_MAX = 5000;
 
-export function wishText({ move, slots, to }: Wish): string {
+export function orderText({ move, slots, to }: ImportOrder): string {
   const ranges = rangesText(rangesOf(slots));
   return JSON.stringify({ move, slots: ranges, to });
 }
 
 /** Undefined if it is none. */
-export function parseWish(text: string): Wish | undefined {
+export function parseOrder(text: string): ImportOrder | undefined {
   const { move, slots, to } = jsonObject(text);
   const ranges = parseRanges(String(slots));
   return ranges === undefined
@@ -55,7 +55,7 @@ export class MoveOrders {
   readonly #node: LocalNode;
   readonly #tasks: MoveTasks;
   /** By the id of the move. */
-  readonly #orders = new Map<string, Wish>();
+  readonly #orders = new Map<string, ImportOrder>();
   readonly #stored: StoredOrders;
   /** This node leads, and has read the store since its election. */
   #isCurrent = false;
@@ -64,19 +64,19 @@ export class MoveOrders {
   constructor(node: LocalNode, tasks: MoveTasks) {
     this.#node = node;
     this.#tasks = tasks;
-    this.#stored = new StoredOrders(node.keeper.mirror, () => node.view);
+    this.#stored = new StoredOrders(node.tracker.mirror, () => node.view);
   }
 
   /** Begins an import, and resolves to whether that may be acknowledged. */
-  add(wish: Wish): Promise<boolean> {
-    const stored = this.#stored.set(wish.to, wish.move, wishText(wish));
-    this.#begin(wish);
+  add(order: ImportOrder): Promise<boolean> {
+    const stored = this.#stored.set(order.to, order.move, orderText(order));
+    this.#begin(order);
     return this.#mayAcknowledge(stored);
   }
 
   /** Stops asking for slots, and resolves to whether that may be acknowledged. */
-  remove(wish: Wish): Promise<boolean> {
-    return this.#mayAcknowledge(this.#end(wish));
+  remove(order: ImportOrder): Promise<boolean> {
+    return this.#mayAcknowledge(this.#end(order));
   }
 
   /** The next master knows only what the store has recorded. */
@@ -85,20 +85,20 @@ export class MoveOrders {
     return inTime(stored, false, isAvailable ? RECORD_MS_MAX : 0);
   }
 
-  #begin(wish: Wish): void {
+  #begin(order: ImportOrder): void {
     this.#tasks.add({
-      id: wish.move,
+      id: order.move,
       direction: "here",
-      ranges: rangesOf(wish.slots),
-      source: this.#node.view.ownerOf(wish.slots[0])?.master.id ?? "",
+      ranges: rangesOf(order.slots),
+      source: this.#node.view.ownerOf(order.slots[0])?.master.id ?? "",
       target: this.#node.view.me,
     });
-    this.#orders.set(wish.move, wish);
-    this.#ask(wish);
+    this.#orders.set(order.move, order);
+    this.#ask(order);
     this.#schedule();
   }
 
-  #end({ move, to }: Wish): Promise<boolean> {
+  #end({ move, to }: ImportOrder): Promise<boolean> {
     return this.#orders.delete(move)
       ? this.#stored.set(to, move, null)
       : Promise.resolve(true);
@@ -129,14 +129,14 @@ export class MoveOrders {
   #reconcile(): void {
     const shard = this.#node.view.myShard.id;
     const stored = this.#stored.of(shard);
-    for (const [move, wish] of this.#orders) {
-      if (!stored.has(move)) this.#stored.set(wish.to, move, wishText(wish));
+    for (const [move, order] of this.#orders) {
+      if (!stored.has(move)) this.#stored.set(order.to, move, orderText(order));
     }
     for (const [move, text] of stored) {
-      const wish = this.has(move) ? undefined : parseWish(text);
-      if (wish === undefined) continue;
+      const order = this.has(move) ? undefined : parseOrder(text);
+      if (order === undefined) continue;
       const state = this.#tasks.get(move)?.state;
-      if (state !== "moved" && state !== "cancelled") this.#begin(wish);
+      if (state !== "moved" && state !== "cancelled") this.#begin(order);
       else this.#stored.set(shard, move, null);
     }
   }
@@ -149,10 +149,10 @@ export class MoveOrders {
    * Tells the source that the slots are not wanted, after `remove`. Resolves when it is
    * certain whether they stay where they are.
    */
-  async cancel(wish: Wish): Promise<boolean> {
-    const { move } = wish;
+  async cancel(order: ImportOrder): Promise<boolean> {
+    const { move } = order;
     for (;;) {
-      const owner = this.#ownerOf(wish);
+      const owner = this.#ownerOf(order);
       if (owner === "here") {
         this.#tasks.become(move, "moved");
         return false;
@@ -162,7 +162,7 @@ export class MoveOrders {
         const outcome = await this.#node.links.ask(
           owner.master.id,
           UNWANTED,
-          wishText(wish),
+          orderText(order),
         );
         if (outcome !== "moved") break;
         this.#tasks.become(move, "moved");
@@ -179,14 +179,14 @@ export class MoveOrders {
   follow(): void {
     if (!this.#node.view.isMaster) return this.#failAll();
     if (this.#isCurrent) this.#reconcile();
-    for (const wish of this.#orders.values()) {
-      const owner = this.#ownerOf(wish);
+    for (const order of this.#orders.values()) {
+      const owner = this.#ownerOf(order);
       if (owner !== "here" && owner !== undefined) continue;
-      this.#end(wish);
-      if (owner === "here") this.#tasks.become(wish.move, "moved");
+      this.#end(order);
+      if (owner === "here") this.#tasks.become(order.move, "moved");
       else {
         const problem = "Cancelled due to slots configuration updated";
-        this.#tasks.become(wish.move, "cancelled", problem);
+        this.#tasks.become(order.move, "cancelled", problem);
       }
     }
   }
@@ -197,7 +197,7 @@ export class MoveOrders {
   }
 
   /** The shard that has the slots; undefined if there is no such one. */
-  #ownerOf({ slots }: Wish): ShardView | "here" | undefined {
+  #ownerOf({ slots }: ImportOrder): ShardView | "here" | undefined {
     const view = this.#node.view;
     const owner = view.ownerOf(slots[0]);
     if (slots.some((slot) => view.ownerOf(slot) !== owner)) return undefined;
@@ -208,27 +208,27 @@ export class MoveOrders {
     if (this.#orders.size === 0) return;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      for (const wish of this.#orders.values()) this.#ask(wish);
+      for (const order of this.#orders.values()) this.#ask(order);
       this.#schedule();
     }, RETRY_MS);
   }
 
-  async #ask(wish: Wish): Promise<void> {
+  async #ask(order: ImportOrder): Promise<void> {
     const { links } = this.#node;
-    const owner = this.#ownerOf(wish);
+    const owner = this.#ownerOf(order);
     if (owner === undefined || owner === "here") return;
     let problem = "";
     try {
-      problem = await links.ask(owner.master.id, WANTED, wishText(wish));
+      problem = await links.ask(owner.master.id, WANTED, orderText(order));
     } catch (error) {
       problem = `The source is not responding: ${(error as Error).message}`;
     }
-    const task = this.#tasks.get(wish.move);
-    if (!this.#orders.has(wish.move) || problem === "" || task === undefined) {
+    const task = this.#tasks.get(order.move);
+    if (!this.#orders.has(order.move) || problem === "" || task === undefined) {
       return;
     }
     if (task.state === "waiting") {
-      this.#tasks.become(wish.move, "waiting", problem);
+      this.#tasks.become(order.move, "waiting", problem);
     }
   }
 }

@@ -16,11 +16,11 @@ import type { Call } from "../../../framework/call.ts";
 import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
 import { LeftOvers } from "./left_overs.ts";
 import {
+  type ImportOrder,
   MoveOrders,
-  parseWish,
+  parseOrder,
   UNWANTED,
   WANTED,
-  type Wish,
 } from "./move_orders.ts";
 import {
   hasEnded,
@@ -85,9 +85,9 @@ export class NodeMoves {
     );
     links.answer(
       WANTED,
-      (text, { node }) => this.#begin(wishOf(text), node) ?? "",
+      (text, { node }) => this.#begin(orderOf(text), node) ?? "",
     );
-    links.answer(UNWANTED, (text) => this.#giveUp(wishOf(text).move));
+    links.answer(UNWANTED, (text) => this.#giveUp(orderOf(text).move));
   }
 
   /** To be called when the node's view of the cluster is another one. */
@@ -140,7 +140,7 @@ export class NodeMoves {
     this.#mover.close();
   }
 
-  // ------------------------------------------------------------------- figures
+  // ------------------------------------------------------------------- metrics
 
   /** The running migrations, and some that have ended; the latest first. */
   get tasks(): readonly MoveTask[] {
@@ -232,7 +232,7 @@ export class NodeMoves {
   fetch(call: Call, ranges: readonly SlotRange[]): void {
     const { random } = this.#node.server;
     const move = randomId(random);
-    const wish = {
+    const order = {
       move,
       slots: slotsOf(ranges),
       to: this.#node.view.myShard.id,
@@ -240,7 +240,7 @@ export class NodeMoves {
     const accepted: LateReply = ({ reply }) => reply.text(move);
     this.#replyAfter(
       call,
-      async () => await this.#orders.add(wish) ? accepted : unconfirmed,
+      async () => await this.#orders.add(order) ? accepted : unconfirmed,
       accepted,
     );
   }
@@ -251,7 +251,7 @@ export class NodeMoves {
     this.#start({ move: id, slots: slotsOf(ranges), to: to.id }, to.master.id);
   }
 
-  #start({ move, slots, to }: Wish, target: string): void {
+  #start({ move, slots, to }: ImportOrder, target: string): void {
     const source = this.#node.view.me;
     const ranges = rangesOf(slots);
     const direction = "elsewhere";
@@ -263,9 +263,9 @@ export class NodeMoves {
   }
 
   /** Another node wants slots; returns why it does not get them, if so. */
-  #begin(wish: Wish, from: string): string | undefined {
+  #begin(order: ImportOrder, from: string): string | undefined {
     const view = this.#node.view;
-    const { move, slots, to } = wish;
+    const { move, slots, to } = order;
     const task = this.#tasks.get(move);
     if (task !== undefined && !hasEnded(task)) return undefined;
     const target = view.shardsByNode.get(from);
@@ -284,7 +284,7 @@ export class NodeMoves {
     const isBusy = (slot: number) =>
       this.isMoving(slot) || importing.has(slot) || migrating.has(slot);
     if (slots.some(isBusy)) return "The slots are already being migrated";
-    this.#start(wish, from);
+    this.#start(order, from);
     return undefined;
   }
 
@@ -329,10 +329,10 @@ export class NodeMoves {
   ): Promise<boolean | undefined> {
     if (direction !== "here") return await this.#giveUp(id) === "cancelled";
     const to = this.#node.view.myShard.id;
-    const wish = { move: id, slots: slotsOf(ranges), to };
+    const order = { move: id, slots: slotsOf(ranges), to };
     const [isRemoved, doSlotsStay] = await Promise.all([
-      this.#orders.remove(wish),
-      this.#orders.cancel(wish),
+      this.#orders.remove(order),
+      this.#orders.cancel(order),
     ]);
     return isRemoved ? doSlotsStay : undefined;
   }
@@ -368,8 +368,8 @@ function readJson(text: string) {
   }
 }
 
-function wishOf(text: string): Wish {
-  const wish = parseWish(text);
-  if (wish === undefined) throw new Error("invalid slot migration request");
-  return wish;
+function orderOf(text: string): ImportOrder {
+  const order = parseOrder(text);
+  if (order === undefined) throw new Error("invalid slot migration request");
+  return order;
 }

@@ -28,7 +28,7 @@ import { newerFormatOf } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
 import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { Routing } from "../../node/routing.ts";
-import type { ViewKeeper } from "../../node/view_keeper.ts";
+import type { ViewTracker } from "../../node/view_tracker.ts";
 import type { LedShard, NodeShard } from "../../node/node_shard.ts";
 import type { NodeHealth } from "../../node/node_health.ts";
 
@@ -52,7 +52,7 @@ const RETRY_MS = 200;
 /** Keeps the journal of the shard that this node leads, and the document, in step. */
 export class SlotJournal {
   readonly #warn: (message: string) => void;
-  readonly #keeper: ViewKeeper;
+  readonly #tracker: ViewTracker;
   readonly #shard: NodeShard;
   readonly #health: NodeHealth;
   readonly #routing: Routing;
@@ -80,14 +80,14 @@ export class SlotJournal {
   /** @param onSettled is called when the journal and the document agree again */
   constructor(
     warn: (message: string) => void,
-    keeper: ViewKeeper,
+    tracker: ViewTracker,
     shard: NodeShard,
     health: NodeHealth,
     routing: Routing,
     onSettled: () => void,
   ) {
     this.#warn = warn;
-    this.#keeper = keeper;
+    this.#tracker = tracker;
     this.#shard = shard;
     this.#health = health;
     this.#routing = routing;
@@ -157,7 +157,7 @@ export class SlotJournal {
     if (led === undefined) return this.#settle();
     if (this.#requested === led.record.journal) this.#requested = undefined;
     const { journal } = this.#parse(led.record.journal ?? "");
-    const unapplied = newerSlots(this.#keeper.view.document, journal);
+    const unapplied = newerSlots(this.#tracker.view.document, journal);
     const unrecorded = this.#unrecordedMigrations(journal);
     const slots = [...unapplied, ...unrecorded];
     const isIdle =
@@ -181,7 +181,7 @@ export class SlotJournal {
     // A journal of a newer format must not be overwritten.
     if (this.#isClosed || this.#health.formatProblem) return undefined;
     const { led } = this.#shard;
-    return led?.id === this.#keeper.view.myShard.id ? led : undefined;
+    return led?.id === this.#tracker.view.myShard.id ? led : undefined;
   }
 
   #parse(text: string): ParsedJournal {
@@ -202,7 +202,7 @@ export class SlotJournal {
 
   /** Slots of this shard that were opened for MIGRATE, or closed, without the journal. */
   #unrecordedMigrations(journal: ClusterDocument): number[] {
-    const { document, myShard: { id, migrating } } = this.#keeper.view;
+    const { document, myShard: { id, migrating } } = this.#tracker.view;
     const recorded = journal.shards.get(id)?.migrating.keys() ?? [];
     return [...new Set([...migrating.keys(), ...recorded])].filter((slot) =>
       document.owners[slot] === id &&
@@ -234,7 +234,7 @@ export class SlotJournal {
     journal: ClusterDocument,
     unrecorded: readonly number[],
   ): void {
-    let { document } = this.#keeper.view;
+    let { document } = this.#tracker.view;
     const slots = new Set([...newerSlots(NO_SLOTS, journal), ...unrecorded]);
     const leftOvers = new Set(this.leftOvers);
     for (const [slot, isLeftOver] of this.#marks) {
@@ -261,7 +261,7 @@ export class SlotJournal {
 
   async #apply(led: LedShard, journal: ClusterDocument): Promise<void> {
     if (this.#isApplying) return;
-    const { membership, mirror } = this.#keeper;
+    const { membership, mirror } = this.#tracker;
     const { stored } = membership;
     // The document is being put back; a new view follows.
     if (stored === undefined) return;
@@ -288,7 +288,7 @@ export class SlotJournal {
     journal: ClusterDocument,
   ): Promise<boolean> {
     const value = documentText(successor(withNewerSlots(document, journal)));
-    const { kind } = await this.#keeper.mirror.commit({
+    const { kind } = await this.#tracker.mirror.commit({
       conditions: [
         { key, revision },
         { key: shardKey(id), value: recordText(record) }, // R29

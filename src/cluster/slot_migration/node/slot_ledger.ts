@@ -87,7 +87,7 @@ export class SlotLedger {
   }
 
   #recordOf(shard: string) {
-    const text = this.#node.keeper.mirror.get(shardKey(shard))?.value;
+    const text = this.#node.tracker.mirror.get(shardKey(shard))?.value;
     return text === undefined ? undefined : parseRecord(text);
   }
 
@@ -97,7 +97,7 @@ export class SlotLedger {
    */
   #tellTable(): void {
     const { journal } = this.#node;
-    const { membership: { stored } } = this.#node.keeper;
+    const { membership: { stored } } = this.#node.tracker;
     if (stored === undefined) return;
     if (!journal.isSettled || this.#giving.size > 0) return;
     const revision = this.#numberOf(stored);
@@ -111,7 +111,7 @@ export class SlotLedger {
 
   /** Reads the table anew; the latest question only is answered as such. */
   async read(): Promise<void> {
-    const { membership, mirror } = this.#node.keeper;
+    const { membership, mirror } = this.#node.tracker;
     const number = ++this.#readings;
     this.#isReadUntold = false;
     if (!await this.#isDone(mirror.refresh())) return;
@@ -154,7 +154,7 @@ export class SlotLedger {
   /** S10 */
   async #giveByJournal(action: Give): Promise<void> {
     const { journal } = this.#node;
-    const { membership, mirror } = this.#node.keeper;
+    const { membership, mirror } = this.#node.tracker;
     const leadership = this.#leadershipCount;
     // A later leader of the target is elected after the source's last answer, if at all.
     if (!await this.#isDone(mirror.refresh())) return;
@@ -174,10 +174,10 @@ export class SlotLedger {
 
   /** Writes the document as it is, so that no earlier request for it can be done. */
   async touch(revision: number): Promise<void> {
-    const { stored } = this.#node.keeper.membership;
+    const { stored } = this.#node.tracker.membership;
     if (stored === undefined || this.#numberOf(stored) !== revision) return;
     const { key, document } = stored;
-    await this.#node.keeper.mirror.commit({
+    await this.#node.tracker.mirror.commit({
       conditions: [{ key, revision: stored.revision }],
       changes: [{ key, value: changedText(document, document) }],
     });

@@ -216,7 +216,7 @@ Deno.test("somebody whose name is not known can be asked questions, and nothing 
     other.links.answer("who", () => "me");
     const target = { kind: "tcp", host: "node-1", port: BUS_PORT } as const;
     const asking = one.network.connect(target, 1000).then((stream) =>
-      one.links.askStranger(stream, "who", "", TIMEOUT_MS)
+      one.links.askUnknownNode(stream, "who", "", TIMEOUT_MS)
     );
     await world.run(100);
     const { from, answer } = await asking;
@@ -234,7 +234,7 @@ Deno.test("a node with another secret is told nothing, and both logs say why", a
     one.links.keep([other.name]);
     const target = { kind: "tcp", host: "node-0", port: BUS_PORT } as const;
     const asking = other.network.connect(target, 1000).then((stream) =>
-      other.links.askStranger(stream, "who", "", TIMEOUT_MS)
+      other.links.askUnknownNode(stream, "who", "", TIMEOUT_MS)
     );
     const refused = assert.rejects(asking, /has a different cluster secret/);
     await world.run(3000);

@@ -8,7 +8,7 @@ import {
   introduce,
   type Purpose,
   PURPOSES,
-} from "../../../../src/cluster/bus/greeting.ts";
+} from "../../../../src/cluster/bus/handshake.ts";
 import { Wire } from "../../../../src/cluster/bus/wire.ts";
 import type { SeededRandom } from "../../../_support/mod.ts";
 import { simulate, type World } from "../../../_support/simulation/mod.ts";

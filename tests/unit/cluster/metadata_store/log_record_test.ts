@@ -2,9 +2,9 @@ import { strict as assert } from "node:assert";
 import {
   decodeLines,
   encodeImage,
-  encodeWish,
+  encodeProposal,
   imageOf,
-  type Wish,
+  type Proposal,
 } from "../../../../src/cluster/metadata_store/files/log_record.ts";
 import { SeededRandom, testSeed } from "../../../_support/random.ts";
 
@@ -35,7 +35,7 @@ Deno.test("lines of a log are the same for whoever reads them, and whenever", ()
   for (let count = 0; count < LINES; count++) {
     const text = "ü\n🦊".repeat(random.integer(0, 9));
     const wish = { end: `${count}${text}` };
-    const line = encodeWish({ id: String(count), known: 1, wish });
+    const line = encodeProposal({ id: String(count), known: 1, wish });
     if (random.chance(0.3)) {
       const cut = random.integer(1, line.length - 1);
       pieces.push(line.subarray(0, cut));
@@ -62,7 +62,7 @@ const IMAGE = {
   leases: [{ id: "one", ttlMs: 2000 }],
 };
 
-const WISHES: readonly Wish[] = [
+const PROPOSALS: readonly Proposal[] = [
   {
     transaction: {
       conditions: [{ key: "a", revision: 2 }, { key: "b", value: "x" }],
@@ -86,12 +86,12 @@ const LOG = `
 600eee2246e29933 41 {"id":"3","known":2,"wish":{"seal":true}}`;
 
 Deno.test("a log of format 1 is written and read as docs/internals/formats/cluster-store.md says", () => {
-  const records = WISHES.map((wish, index) => ({
+  const records = PROPOSALS.map((wish, index) => ({
     id: String(index),
     known: 2,
     wish,
   }));
-  const lines = [encodeImage(IMAGE), ...records.map(encodeWish)];
+  const lines = [encodeImage(IMAGE), ...records.map(encodeProposal)];
   const decoder = new TextDecoder();
   assert.equal(lines.map((line) => decoder.decode(line)).join(""), LOG);
   const read = decodeLines(new TextEncoder().encode(LOG)).records;

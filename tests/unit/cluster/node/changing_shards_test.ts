@@ -24,7 +24,7 @@ Deno.test("a node whose view changes just as it has dropped its data joins its n
     const renewViews = async () => {
       for (let count = 0; count < MICROTASKS; count++) {
         await Promise.resolve();
-        cluster!.keeper.update();
+        cluster!.tracker.update();
       }
     };
     const empty = directed.empty.bind(directed);

@@ -122,7 +122,7 @@ Deno.test("nodes publish their name, release and formats", async () => {
 async function playOutdated(world: World, node: SimulatedServer) {
   const key = `node/${await nodeIdOf(node)}`;
   // It would publish its own facts again.
-  node.server!.cluster!.keeper.mirror.swap = () => new Promise(() => {});
+  node.server!.cluster!.tracker.mirror.swap = () => new Promise(() => {});
   edit(world, key, OF_0_5);
   await world.run(2000);
 }

@@ -4,7 +4,7 @@ import {
   change,
   type DocumentRequest,
 } from "../../../../src/cluster/topology/changes.ts";
-import type { Standing } from "../../../../src/cluster/topology/standing.ts";
+import type { NodeState } from "../../../../src/cluster/topology/node_state.ts";
 import {
   type ClusterDocument,
   foundCluster,
@@ -21,10 +21,10 @@ export const nodeId = (index: number) => String(index).repeat(40).slice(0, 40);
 export const shardId = (index: number) => `a${nodeId(index)}`.slice(0, 40);
 
 /** A node that is asked: it leads its shard, and has no keys. */
-export function standing(
+export function nodeState(
   index: number,
-  facts: Partial<Standing> = {},
-): Standing {
+  facts: Partial<NodeState> = {},
+): NodeState {
   return {
     node: nodeId(index),
     isMaster: () => true,
@@ -43,9 +43,9 @@ export function changed(
   document: ClusterDocument,
   index: number,
   request: DocumentRequest,
-  facts: Partial<Standing> = {},
+  facts: Partial<NodeState> = {},
 ): ClusterDocument {
-  const result = change(document, request, standing(index, facts));
+  const result = change(document, request, nodeState(index, facts));
   if (typeof result === "string") throw new Error(result);
   return result.document;
 }
@@ -55,9 +55,9 @@ export function refusal(
   document: ClusterDocument,
   index: number,
   request: DocumentRequest,
-  facts: Partial<Standing> = {},
+  facts: Partial<NodeState> = {},
 ): string {
-  const result = change(document, request, standing(index, facts));
+  const result = change(document, request, nodeState(index, facts));
   if (typeof result === "string") return result;
   throw new Error(`it was done: ${result.reply}`);
 }
@@ -97,7 +97,7 @@ export function viewOfFirst(
       tlsPort: 8001 + at,
       busPort: 17001 + at,
     }])),
-    attendanceOf: () => ({ health: "online", sinceMs: 0 }),
+    livenessOf: () => ({ health: "online", sinceMs: 0 }),
     needsAllSlots: true,
     ...sources,
   });

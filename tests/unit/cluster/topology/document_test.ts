@@ -20,9 +20,9 @@ import {
   changed,
   clusterOf,
   nodeId,
+  nodeState,
   refusal,
   shardId,
-  standing,
 } from "./_topology.ts";
 
 const LAST = SLOT_COUNT - 1;
@@ -59,7 +59,7 @@ Deno.test("a document is read as it was written, whatever clients have asked for
     let document = three;
     let read = three;
     for (const [index, each] of steps) {
-      const result = change(document, each, standing(index));
+      const result = change(document, each, nodeState(index));
       if (typeof result !== "string") document = result.document;
       const stored = parseDocument(documentText(document), read);
       assert(stored.kind === "document");
@@ -270,7 +270,7 @@ Deno.test("config epochs are given as Redis gives them", () => {
   );
   assert.match(refusal(three, 1, setEpoch), /does not know any other node/);
   const reply = (index: number, document = three) => {
-    const result = change(document, { kind: "bump epoch" }, standing(index));
+    const result = change(document, { kind: "bump epoch" }, nodeState(index));
     assert(typeof result !== "string");
     return result;
   };

@@ -56,7 +56,7 @@ Deno.test("CLUSTER NODES tells who has which slots, and what is open at the node
     node: nodeId(2),
   });
   const view = viewOfFirst(opened, {
-    attendanceOf: (node) =>
+    livenessOf: (node) =>
       node === nodeId(2)
         ? { health: "suspected", sinceMs: 1234 }
         : { health: "online", sinceMs: 99 },
@@ -149,7 +149,7 @@ Deno.test("the leader in a shard's record is its master, and elections raise its
 const viewOfFirstSources: Omit<ViewSources, "document" | "node"> = {
   leaders: new Map(),
   facts: new Map(),
-  attendanceOf: () => ({ health: "online", sinceMs: 0 }),
+  livenessOf: () => ({ health: "online", sinceMs: 0 }),
   needsAllSlots: true,
 };
 
@@ -267,7 +267,7 @@ Deno.test("while slots are not served, all or some commands are refused", () => 
   const partial = viewOfFirst(half, { needsAllSlots: false });
   assert.equal(ask(partial, [5]), "here");
   const failed = viewOfFirst(two, {
-    attendanceOf: (node) => ({
+    livenessOf: (node) => ({
       health: node === nodeId(2) ? "failed" : "online",
       sinceMs: 0,
     }),

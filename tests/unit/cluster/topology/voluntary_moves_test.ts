@@ -39,7 +39,7 @@ function withReplicas(
 /** The view while some nodes are known to have failed. */
 function failed(document: ClusterDocument, ...nodes: number[]): ClusterView {
   return viewOfFirst(document, {
-    attendanceOf: (node) => ({
+    livenessOf: (node) => ({
       health: nodes.map(nodeId).includes(node) ? "failed" : "online",
       sinceMs: 0,
     }),

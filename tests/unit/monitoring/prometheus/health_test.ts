@@ -30,11 +30,11 @@ Deno.test("a server is ready unless clients should be sent elsewhere", () => {
     [{}, undefined],
     [{ Replication: { master: { state: "connected" } } }, undefined],
     [
-      nodeWith({ view: viewWith(["a"]), keeper: { isRegistered: true } }),
+      nodeWith({ view: viewWith(["a"]), tracker: { isRegistered: true } }),
       undefined,
     ],
     [
-      nodeWith({ view: viewWith(["a"]), keeper: { isRegistered: false } }),
+      nodeWith({ view: viewWith(["a"]), tracker: { isRegistered: false } }),
       "this node is not registered in the cluster store",
     ],
     [

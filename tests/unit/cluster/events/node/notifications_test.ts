@@ -1,7 +1,7 @@
 /** Keyspace notifications and INFO keyspace of all shards, at any node. */
 
 import { strict as assert } from "node:assert";
-import { withOwnKeyspace } from "../../../../../src/cluster/topology/keyspace_figures.ts";
+import { withOwnKeyspace } from "../../../../../src/cluster/topology/keyspace_counts.ts";
 import { simulate } from "../../../../_support/simulation/mod.ts";
 import { slotOfKey } from "../../../../_support/slots.ts";
 import { untilInSync, untilLeads } from "../../node/_nodes.ts";

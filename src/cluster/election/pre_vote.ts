@@ -8,7 +8,7 @@ import type { Here, LeaderName } from "./messages.ts";
 import { isListed, type ListedCopy } from "./record.ts";
 import { isRecordCheck } from "./record_check.ts";
 import type { MemberState } from "./state.ts";
-import type { StoreDialogue } from "./store_dialogue.ts";
+import type { RecordClient } from "./record_client.ts";
 
 /** An answer, and when it came. */
 interface Answer {
@@ -17,9 +17,9 @@ interface Answer {
 }
 
 /** Polls the other nodes before an election, and keeps their answers. */
-export class Canvass {
+export class PreVote {
   readonly #state: MemberState;
-  readonly #store: StoreDialogue;
+  readonly #store: RecordClient;
   #sinceMs: number | undefined = undefined;
   #askedMs = -Infinity;
   readonly #retry = new RetryInterval();
@@ -31,9 +31,9 @@ export class Canvass {
   /** Listed copies that nobody will ever have again. */
   readonly #gone = new Set<string>();
   /** The leader of the highest epoch that anybody has told of. */
-  rumoured: LeaderName | undefined = undefined;
+  reportedLeader: LeaderName | undefined = undefined;
 
-  constructor(state: MemberState, store: StoreDialogue) {
+  constructor(state: MemberState, store: RecordClient) {
     this.#state = state;
     this.#store = store;
   }
@@ -85,8 +85,10 @@ export class Canvass {
       ? told
       : { ...told, leader: undefined };
     const { leader, question, copy } = here;
-    if (leader !== undefined && leader.epoch > (this.rumoured?.epoch ?? -1)) {
-      this.rumoured = { node: leader.node, epoch: leader.epoch };
+    if (
+      leader !== undefined && leader.epoch > (this.reportedLeader?.epoch ?? -1)
+    ) {
+      this.reportedLeader = { node: leader.node, epoch: leader.epoch };
     }
     // An earlier process of the node may have answered an earlier question.
     if (question !== this.#question) {

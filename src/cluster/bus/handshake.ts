@@ -60,24 +60,24 @@ export interface Secrets {
 }
 
 /** Dependencies of both sides. */
-export interface GreetingParts extends Secrets {
+export interface HandshakeParts extends Secrets {
   readonly self: Identity;
   readonly random: Random;
 }
 
 /** The two sides do not come together. The message is for people. */
-export class GreetingError extends Error {
-  override readonly name = "GreetingError";
+export class HandshakeError extends Error {
+  override readonly name = "HandshakeError";
 }
 
 /** The peer is a node of this cluster's secret, but not the one that was looked for. */
-export class AnotherNode extends GreetingError {}
+export class AnotherNode extends HandshakeError {}
 
 /** The peer does not speak any version of the protocol that this release does. */
-export class NewerPeer extends GreetingError {}
+export class NewerPeer extends HandshakeError {}
 
 /** Everything that both sides have said, which the proofs are about. */
-interface Talk {
+interface Transcript {
   readonly version: string;
   readonly purpose: string;
   readonly numbers: readonly [string, string];
@@ -85,13 +85,13 @@ interface Talk {
   readonly target: string;
 }
 
-const STRANGER =
+const AUTHENTICATION_FAILED =
   "authentication failed: the peer has a different cluster secret or is not an AiKv node";
 
 function proofOf(
   secret: Uint8Array,
   side: Identity | "initiator",
-  { version, purpose, numbers, initiator, target }: Talk,
+  { version, purpose, numbers, initiator, target }: Transcript,
 ): string {
   const { node, run } = initiator;
   const sideWords = side === "initiator"
@@ -110,14 +110,14 @@ async function expect(
   const [first, ...words] = await wire.receive();
   const isValid = first === name && words.length === count &&
     words.every((word) => /^[\w*]{1,64}$/.test(word));
-  if (!isValid) throw new GreetingError("invalid cluster bus handshake");
+  if (!isValid) throw new HandshakeError("invalid cluster bus handshake");
   return words;
 }
 
 /** Introduces this node to another, whose name is `target` or ANYBODY. */
 export async function introduce(
   wire: Wire,
-  parts: GreetingParts,
+  parts: HandshakeParts,
   purpose: Purpose,
   target: string,
 ): Promise<Identity> {
@@ -129,23 +129,23 @@ export async function introduce(
   if (version !== String(VERSION)) {
     throw Number(version) > FORMATS.bus
       ? new NewerPeer(newerFormatText("bus", Number(version)))
-      : new GreetingError(`unsupported cluster bus version ${version}`);
+      : new HandshakeError(`unsupported cluster bus version ${version}`);
   }
-  const talk: Talk = {
+  const transcript: Transcript = {
     version,
     purpose,
     numbers: [number, theirNumber],
     initiator: self,
     target,
   };
-  const proof = proofOf(secret, "initiator", talk);
+  const proof = proofOf(secret, "initiator", transcript);
   wire.send("PROOF", proof, self.node, self.run, target);
   const answer = expect(wire, "WELCOME", 3);
   const [theirProof, node, run] = await answer.catch(() => {
-    throw new GreetingError(STRANGER);
+    throw new HandshakeError(AUTHENTICATION_FAILED);
   });
-  if (!equalsDigest(theirProof, proofOf(secret, { node, run }, talk))) {
-    throw new GreetingError(STRANGER);
+  if (!equalsDigest(theirProof, proofOf(secret, { node, run }, transcript))) {
+    throw new HandshakeError(AUTHENTICATION_FAILED);
   }
   if (target !== ANYBODY && node !== target) {
     throw new AnotherNode(`the peer is node ${node}, not ${target}`);
@@ -169,14 +169,14 @@ export async function requestUpgrade(stream: Stream): Promise<void> {
 /** Lets another node in, or throws, with nothing said that it did not know. */
 export async function admit(
   wire: Wire,
-  parts: GreetingParts,
+  parts: HandshakeParts,
 ): Promise<Identity & { readonly purpose: Purpose }> {
   const { self, random } = parts;
   const [offered, purposeWord, theirNumber] = await expect(wire, "AIKV", 3);
   const version = String(Math.min(VERSION, Number(offered) || 0));
   const purpose = PURPOSES.find((each) => each === purposeWord);
   if (version !== String(VERSION) || purpose === undefined) {
-    throw new GreetingError(
+    throw new HandshakeError(
       `unsupported cluster bus version ${offered} or connection type ${purposeWord}`,
     );
   }
@@ -184,7 +184,7 @@ export async function admit(
   const number = randomId(random);
   wire.send("NUMBER", version, number);
   const [theirProof, node, run, target] = await expect(wire, "PROOF", 4);
-  const talk: Talk = {
+  const transcript: Transcript = {
     version,
     purpose,
     numbers: [theirNumber, number],
@@ -193,13 +193,13 @@ export async function admit(
   };
   // The answer uses the initiator's secret, which is the only one that it checks.
   const secret = accepted.find((one) =>
-    one && equalsDigest(theirProof, proofOf(one, "initiator", talk))
+    one && equalsDigest(theirProof, proofOf(one, "initiator", transcript))
   );
-  if (secret === undefined) throw new GreetingError(STRANGER);
+  if (secret === undefined) throw new HandshakeError(AUTHENTICATION_FAILED);
   const isMeant = target === self.node ||
     (target === ANYBODY && purpose === "question");
   // A node that looks for another one is told, too: that has this address no more.
-  wire.send("WELCOME", proofOf(secret, self, talk), self.node, self.run);
-  if (!isMeant) throw new GreetingError(`the peer expected node ${target}`);
+  wire.send("WELCOME", proofOf(secret, self, transcript), self.node, self.run);
+  if (!isMeant) throw new HandshakeError(`the peer expected node ${target}`);
   return { node, run, purpose };
 }

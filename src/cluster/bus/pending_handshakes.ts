@@ -1,22 +1,22 @@
 /** Connections to a node's cluster port until the other side has shown who it is. */
 
 import type { Clock, Stream } from "../../base/interfaces.ts";
-import { LINK_STRANGERS_MAX } from "../../base/limits.ts";
+import { LINK_HANDSHAKES_MAX } from "../../base/limits.ts";
 import {
   admit,
-  type GreetingParts,
+  type HandshakeParts,
   type Identity,
   type Purpose,
-} from "./greeting.ts";
+} from "./handshake.ts";
 import { Wire } from "./wire.ts";
 
 /** Peers on a busy machine may take so long to say who they are: as long as CLUSTER MEET waits. */
-const PATIENCE_MS_MIN = 15_000;
+const HANDSHAKE_TIMEOUT_MS_MIN = 15_000;
 /** At most one line of the log so often about peers that are not let in. */
 const LOG_MS = 10_000;
 
-/** Dependencies of {@linkcode Strangers}. */
-export interface StrangersParts extends GreetingParts {
+/** Dependencies of {@linkcode PendingHandshakes}. */
+export interface PendingHandshakesParts extends HandshakeParts {
   readonly clock: Clock;
   readonly log: { warning(message: string): void };
   timeoutMs(): number;
@@ -29,14 +29,14 @@ export type Welcome = (
 ) => void;
 
 /** Runs the handshakes of incoming connections, whose number and duration are bounded. */
-export class Strangers {
-  readonly #parts: StrangersParts;
+export class PendingHandshakes {
+  readonly #parts: PendingHandshakesParts;
   readonly #welcome: Welcome;
   readonly #wires = new Set<Wire>();
   #loggedMs = -Infinity;
   #isClosed = false;
 
-  constructor(parts: StrangersParts, welcome: Welcome) {
+  constructor(parts: PendingHandshakesParts, welcome: Welcome) {
     this.#parts = parts;
     this.#welcome = welcome;
   }
@@ -50,11 +50,11 @@ export class Strangers {
     }
     // A node needs a moment only; whoever takes longer may have to try again.
     const [oldest] = this.#wires;
-    if (this.#wires.size >= LINK_STRANGERS_MAX) oldest.close();
+    if (this.#wires.size >= LINK_HANDSHAKES_MAX) oldest.close();
     this.#wires.add(wire);
     const timer = setTimeout(
       () => wire.close(),
-      Math.max(this.#parts.timeoutMs(), PATIENCE_MS_MIN),
+      Math.max(this.#parts.timeoutMs(), HANDSHAKE_TIMEOUT_MS_MIN),
     );
     admit(wire, this.#parts).then(
       (peer) => this.#welcome(wire, peer),

@@ -1,12 +1,12 @@
 /** The `db` lines of INFO keyspace: their sum over shards, and one node's share of it. */
 
-/** The INFO field that has a node's own figures if the `db` lines cover the cluster. */
+/** The INFO field that has a node's own metrics if the `db` lines cover the cluster. */
 const OWN_FIELD = "cluster_node_keyspace";
 
 const LINE = /^db(\d+):keys=(\d+),expires=(\d+),avg_ttl=(\d+),subexpiry=(\d+)/;
 
 /** The numbers of a line: database, keys, expires, average TTL and subexpiry. */
-function figuresOf(lines: readonly string[]): number[][] {
+function countsOf(lines: readonly string[]): number[][] {
   return lines.flatMap((line) => {
     const match = LINE.exec(line);
     return match === null ? [] : [match.slice(1).map(Number)];
@@ -22,7 +22,7 @@ function lineOf(
 /** Adds up the lines of several shards. Average TTLs are weighted by `expires`. */
 export function summedKeyspace(lines: readonly string[]): string[] {
   const sums = new Map<number, number[]>();
-  for (const [db, keys, expires, ttlMs, subexpiry] of figuresOf(lines)) {
+  for (const [db, keys, expires, ttlMs, subexpiry] of countsOf(lines)) {
     const sum = sums.get(db) ?? [0, 0, 0, 0];
     const added = [keys, expires, ttlMs * expires, subexpiry];
     sums.set(db, sum.map((value, index) => value + added[index]));
@@ -41,8 +41,8 @@ export function summedKeyspace(lines: readonly string[]): string[] {
 
 /** A node's own lines as one field: `cluster_node_keyspace:db0=12/3/5000/0`. */
 export function ownKeyspaceField(lines: readonly string[]): string {
-  const entries = figuresOf(lines)
-    .map(([db, ...figures]) => `db${db}=${figures.join("/")}`);
+  const entries = countsOf(lines)
+    .map(([db, ...metrics]) => `db${db}=${metrics.join("/")}`);
   return `${OWN_FIELD}:${entries.join()}`;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The dialogue with the store: what the record is, and the change that this member has
+ * The exchange with the store: what the record is, and the change that this member has
  * asked for. No answer is not a refusal (R13a): a request stands until there is a newer
  * record, and is repeated unchanged. A store that has an older record than this member
  * is given the newer one back (R25).
@@ -31,7 +31,7 @@ const RESTORE_TIMEOUTS = 20;
 const POLLS = 5;
 
 /** Reads the shard's record, and retries this member's compare-and-swap of it. */
-export class StoreDialogue {
+export class RecordClient {
   readonly #state: MemberState;
   #record: ShardRecord | undefined = undefined;
   #request: RecordRequest | undefined = undefined;

@@ -11,8 +11,8 @@ const MUTED_COUNT = 2;
 const INTERRUPTED = 3;
 const WORDS = 4;
 
-/** One thread's view of the pulse. */
-export class Pulse {
+/** One thread's view of the progress counter. */
+export class ProgressCounter {
   readonly memory: SharedArrayBuffer;
   readonly #words: Int32Array;
 

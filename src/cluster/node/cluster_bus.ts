@@ -1,6 +1,6 @@
 /** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
 
-import type { Secrets } from "../bus/greeting.ts";
+import type { Secrets } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
 import type { Link } from "../bus/link.ts";
 import type { Store } from "../metadata_store/store.ts";
@@ -15,7 +15,11 @@ import {
 import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
 import { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
-import { answerStrangers, lookUp, type MeetingPlace } from "./meeting.ts";
+import {
+  answerIdentityRequests,
+  lookUp,
+  type MeetingPlace,
+} from "./meeting.ts";
 import { OutdatedNodes } from "./outdated_nodes.ts";
 import { isOutdated } from "../topology/formats.ts";
 import { UNKNOWN_FACTS } from "../topology/node_facts.ts";
@@ -31,15 +35,15 @@ const TIMEOUT_MS_MIN = 1000;
 /** Nodes that have left are remembered, up to so many. */
 const FORMER_MAX = 100;
 
-/** Events of {@linkcode Neighbours}. */
-export interface NeighbourEvents {
+/** Events of {@linkcode ClusterBus}. */
+export interface ClusterBusEvents {
   /** Called when there is a link to a node, and when it is lost. */
   readonly onChange: (node: string) => void;
   readonly onBusy: (busy: BusyNode) => void;
 }
 
 /** Keeps the cluster bus connections to the nodes of the current view. */
-export class Neighbours {
+export class ClusterBus {
   /** Tells the other nodes of the shard when this one is busy. */
   readonly heartbeats: HeartbeatThread;
   readonly peerCheck: PeerCheck;
@@ -62,7 +66,7 @@ export class Neighbours {
     identity: Identity,
     store: Store,
     secrets: Secrets,
-    events: NeighbourEvents,
+    events: ClusterBusEvents,
   ) {
     this.#me = identity.ids.node;
     const settings: ClusterPortSettings = {
@@ -88,7 +92,7 @@ export class Neighbours {
     const port = this.#port = new ClusterPort(server, settings);
     this.heartbeats = new HeartbeatThread(server, port, settings);
     hearBusyNodes(server, this.links, events.onBusy);
-    answerStrangers(this.links);
+    answerIdentityRequests(this.links);
     this.peerCheck = new PeerCheck(server, store, port);
     this.duplicates = new DuplicateCheck(server, identity, port);
     this.outdated = new OutdatedNodes(

@@ -1,7 +1,7 @@
 /** Facts about the node that changes the topology, which the document lacks. */
 
 /** Facts about the node that is asked, besides the document. */
-export interface Standing {
+export interface NodeState {
   readonly node: string;
   /** Whether a node is the master of its shard. */
   isMaster(node: string): boolean;

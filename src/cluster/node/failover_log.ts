@@ -45,7 +45,7 @@ export function abortedText(reason: GiveUpReason): string {
 }
 
 /** Logs each step of a failover with its elapsed time. */
-export class FailoverStory {
+export class FailoverLog {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #log: { notice(text: string): void; warning(text: string): void };
   readonly #onEnd: (milliseconds: number) => void;
@@ -81,7 +81,7 @@ export class FailoverStory {
         return this.#log.notice(
           `Delaying the election by ${note.delayMs} ms: masters that this node replaced recently were still alive`,
         );
-      case "stands":
+      case "campaigns":
         return this.#tell(`Starting an election for epoch ${note.epoch}`);
       case "awaits":
         return this.#log.notice(

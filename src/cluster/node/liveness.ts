@@ -1,12 +1,12 @@
 /** Presence of the other nodes, as far as the store tells, and since when. */
 
 import type { Clock } from "../../base/interfaces.ts";
-import type { Attendance } from "../topology/view.ts";
+import type { Liveness } from "../topology/view.ts";
 
 /** Derives each node's health from its lease in the store. */
-export class AttendanceList {
+export class LivenessTracker {
   /** `sinceMs` is only shown. The timeout runs from `changedMs`, on the monotonic clock. */
-  readonly #nodes = new Map<string, Attendance & { changedMs: number }>();
+  readonly #nodes = new Map<string, Liveness & { changedMs: number }>();
 
   /**
    * Takes note of who is here. Returns after how many milliseconds a node that is
@@ -39,7 +39,7 @@ export class AttendanceList {
   }
 
   /** A node that nothing was noted of has just come. */
-  of(node: string): Attendance {
+  of(node: string): Liveness {
     return this.#nodes.get(node) ?? { health: "online", sinceMs: 0 };
   }
 }

@@ -23,7 +23,7 @@ import {
   shardKey,
 } from "../topology/store_keys.ts";
 import { ClusterView, type Leadership } from "../topology/view.ts";
-import { AttendanceList } from "./attendance.ts";
+import { LivenessTracker } from "./liveness.ts";
 import { ClusterCopy, type Remembered } from "./cluster_copy.ts";
 import type { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
@@ -51,7 +51,7 @@ const REST = 10;
 const REST_MS_MAX = 100;
 
 /** Mirrors the store, publishes this node in it, and derives each view from it. */
-export class ViewKeeper {
+export class ViewTracker {
   readonly identity: Identity;
   readonly mirror: StoreMirror;
   readonly membership: Membership;
@@ -61,7 +61,7 @@ export class ViewKeeper {
   /** The cluster bus keeps its port when the one for clients changes. */
   readonly #busPort: number;
   readonly #registration: Registration;
-  readonly #attendance = new AttendanceList();
+  readonly #liveness = new LivenessTracker();
   readonly #newerFormats = new NewerFormats();
   readonly #copy: ClusterCopy;
   /** Facts about nodes that the store no longer has, or not yet. */
@@ -281,26 +281,26 @@ export class ViewKeeper {
     const { document } = this.membership;
     const { node } = this.identity.ids;
     const nodes = [...document.shards.values()].flatMap(({ nodes }) => nodes);
-    this.#noteAttendance(nodes);
+    this.#noteLiveness(nodes);
     for (const shard of document.shards.keys()) this.#noteLeader(shard);
     return new ClusterView({
       node,
       document,
       leaders: this.#leaders,
       facts: new Map(nodes.map((each) => [each, this.#factsOf(each)])),
-      attendanceOf: (each) => this.#attendance.of(each),
+      livenessOf: (each) => this.#liveness.of(each),
       needsAllSlots: values.clusterRequireFullCoverage,
     });
   }
 
-  #noteAttendance(nodes: readonly string[]): void {
+  #noteLiveness(nodes: readonly string[]): void {
     // As long as nobody can say who runs, all do.
     if (!this.mirror.isRead) return;
     const { clock } = this.#server;
     const values = optionsOf(this.#server);
     const present = new Set([this.identity.ids.node]);
     for (const [node] of this.mirror.under(ALIVE_PREFIX)) present.add(node);
-    const nextMs = this.#attendance.note(
+    const nextMs = this.#liveness.note(
       present,
       nodes,
       clock,
