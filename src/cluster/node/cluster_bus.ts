@@ -40,6 +40,8 @@ export interface ClusterBusEvents {
   /** Called when there is a link to a node, and when it is lost. */
   readonly onChange: (node: string) => void;
   readonly onBusy: (busy: BusyNode) => void;
+  /** A client of this node has published to a shard channel. */
+  readonly onShardMessage: (channel: Uint8Array, message: Uint8Array) => void;
 }
 
 /** Keeps the cluster bus connections to the nodes of the current view. */
@@ -101,7 +103,11 @@ export class ClusterBus {
       (text) => server.log.cluster.warning(text),
     );
     this.#reports = new ReachReports(this.links, server.log.cluster);
-    this.#publishing = new Publishing(server, this.links);
+    this.#publishing = new Publishing(
+      server,
+      this.links,
+      events.onShardMessage,
+    );
   }
 
   get links(): Links {

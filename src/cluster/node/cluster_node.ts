@@ -142,6 +142,8 @@ export class ClusterNode implements LocalNode, Sharding {
         if (!this.links.isLinked(node)) this.shard.doubt(node);
         else this.catalog.peers.noteLinked(node);
       },
+      onShardMessage: (channel, message) =>
+        this.usage.noteMessage(channel, message),
       onBusy: (busy) => {
         this.health.noteBusy();
         this.shard.noteBusy(busy);
@@ -377,7 +379,11 @@ export class ClusterNode implements LocalNode, Sharding {
     this.sentinel.follow();
     this.strayKeys.follow(view, before);
     this.#voluntaryMoves.follow(view, before);
-    this.usage.forget((slot) => view.ownerOf(slot) === view.myShard);
+    // The commands that have imported a slot are not its load.
+    this.usage.forget((slot) =>
+      view.ownerOf(slot) === view.myShard &&
+      before.ownerOf(slot) === before.myShard
+    );
     whenSettled(() => {
       if (changeLog.isActive) this.#tellOfLeavers(view, before);
       blocking.endWhere((client, key) =>

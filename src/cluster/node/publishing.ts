@@ -19,7 +19,11 @@ export class Publishing {
   #all: readonly string[] = [];
   #ofShard: readonly string[] = [];
 
-  constructor(server: PublishingHost, links: Links) {
+  constructor(
+    server: PublishingHost,
+    links: Links,
+    onShardMessage: (channel: Uint8Array, message: Uint8Array) => void,
+  ) {
     const { pubsub } = server;
     this.#broadcasts = new Broadcasts(
       links,
@@ -27,6 +31,7 @@ export class Publishing {
       () => optionsOf(server).clusterLinkSendbufLimit,
     );
     pubsub.sendElsewhere = (audience, channel, message) => {
+      if (audience === "shard") onShardMessage(channel, message);
       const nodes = audience === "shard" ? this.#ofShard : this.#all;
       this.#broadcasts.publish(nodes, audience, channel, message);
     };

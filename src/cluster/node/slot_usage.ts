@@ -3,20 +3,26 @@
  * `cluster-slot-stats-enabled` is on. Operators find slots by it that should move.
  */
 
+import { fromBytes } from "../../base/byte_string.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { Client } from "../../framework/client.ts";
 import type { CommandEntry } from "../../framework/entries.ts";
 import { SlotStatistic } from "../slot_statistics.ts";
-import { requestBytes } from "../../server/execution/request_bytes.ts";
+import {
+  headerBytes,
+  requestBytes,
+} from "../../server/execution/request_bytes.ts";
 import type { Server } from "../../server/server.ts";
 import type { Routing } from "./routing.ts";
 import type { CommandMeter } from "../../server/execution/accounting.ts";
 import { optionsOf } from "../options.ts";
 
-type SlotUsageHost = Pick<Server, "config" | "core">;
+type SlotUsageHost = Pick<Server, "config" | "core" | "pubsub">;
 
 /** Bytes of `*1 $5 multi`, which nobody counted when it came. */
 const MULTI_BYTES = 15;
+/** Bytes of `*3 $8 smessage`, and the line ends of the channel and the message. */
+const SMESSAGE_BYTES = 22;
 
 /** Metrics that are counted for each command; memory is measured on request. */
 const COUNTED = SlotStatistic.cpu | SlotStatistic.net;
@@ -74,6 +80,18 @@ export class SlotUsage implements CommandMeter {
     const slot = this.#routing.slotOf(client, entry);
     if (slot < 0) return;
     this.#countBytes(slot, replyStart);
+  }
+
+  /** Counts a message of SPUBLISH for each subscriber at this node. */
+  noteMessage(channel: Uint8Array, { length }: Uint8Array): void {
+    if (!this.isOn) return;
+    const { core, pubsub } = this.#server;
+    const name = fromBytes(channel);
+    const bytes = SMESSAGE_BYTES + headerBytes(name.length) + name.length +
+      headerBytes(length) + length;
+    this.#isUsed = true;
+    this.#bytesOut[core.slotOf(name)] += bytes *
+      pubsub.subscriberCount("shardChannels", name);
   }
 
   /** Counts the command in the current frame, and its reply. */

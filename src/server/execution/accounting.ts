@@ -150,6 +150,19 @@ export class Accounting {
     }
   }
 
+  /** Notes a command of the master, whose reply is not sent. */
+  noteReplicated(
+    client: Client,
+    entry: CommandEntry,
+    microseconds: number,
+  ): void {
+    this.note(client, entry, microseconds);
+    if (!this.#isDetailed) return;
+    for (const meter of this.#activeMeters) {
+      meter.note(client, entry, microseconds, this.outputBytes);
+    }
+  }
+
   /** Notes a command that a transaction has queued, after `begin`. */
   noteQueued(client: Client, entry: CommandEntry): void {
     this.noteRequest(client, entry);

@@ -396,8 +396,9 @@ export class CommandLifecycle implements Executor {
     let hasArrived = kind !== "resumed";
     if (kind === "transaction") {
       accounting.noteOwn(client, entry, microseconds, replyEnd - replyStart);
-    } else if (kind === "script" || kind === "stream") {
-      accounting.note(client, entry, microseconds);
+    } else if (kind === "script") accounting.note(client, entry, microseconds);
+    else if (kind === "stream") {
+      accounting.noteReplicated(client, entry, microseconds);
     } else if (client.wait === undefined) {
       const whole = microseconds + accounting.earlierMicroseconds;
       accounting.noteWhole(client, entry, whole, replyEnd);

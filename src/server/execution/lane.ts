@@ -149,7 +149,13 @@ export class Lane {
     x.laneExpiryHeard(keyspace.isHeard("generic"));
     this.#ids.forEach((id, kernel) => {
       if (id < 0) return;
-      x.kernelClose(kernel, ...this.#closure(table.entries[id], isTimed));
+      const [senders, detour] = this.#closure(table.entries[id], isTimed);
+      // A meter sees the commands of a master only on the general path.
+      x.kernelClose(
+        kernel,
+        isMetered ? senders | LANE_MASTER : senders,
+        detour,
+      );
     });
   }
 

@@ -12,6 +12,6 @@ export function requestBytes({ x }: Core): number {
 }
 
 /** Bytes of the line before an array or a text, such as `$12`. */
-function headerBytes(value: number): number {
+export function headerBytes(value: number): number {
   return String(value).length + 3;
 }

@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { simulate } from "../../../_support/simulation/mod.ts";
-import { startCluster } from "./_nodes.ts";
+import { addReplicas, startCluster } from "./_nodes.ts";
 
 type Row = [slot: number, figures: (string | number)[]];
 
@@ -88,5 +88,65 @@ Deno.test("work is counted by slot when that is wanted", async () => {
       ...["CLUSTER", "SLOT-STATS", "SLOTSRANGE", 3300, 3300],
     ) as Row[];
     assert.deepEqual(figures, ["key-count", 1]);
+  });
+});
+
+Deno.test("a replica counts its master's commands, but no replies and no import", async () => {
+  await simulate(async (world) => {
+    const setting = "cluster-slot-stats-enabled net";
+    const [master, other] = await startCluster(world, 2, setting);
+    const [replica] = await addReplicas(world, master, 1, setting);
+    await master.call("SET", "b", "12345");
+    await master.call("APPEND", "b", "6");
+    await world.run(100);
+    assert.deepEqual(
+      await replica.call("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 3300, 3300),
+      [[3300, [
+        "key-count",
+        1,
+        "network-bytes-in",
+        31 + 30,
+        "network-bytes-out",
+        0,
+      ]]],
+    );
+    await other.call("SET", "a", 1);
+    await master.call("CLUSTER", "MIGRATION", "IMPORT", 15495, 15495);
+    await world.run(2000);
+    assert.deepEqual(
+      await replica.call("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 15495, 15495),
+      [[15495, [
+        "key-count",
+        1,
+        "network-bytes-in",
+        0,
+        "network-bytes-out",
+        0,
+      ]]],
+    );
+  });
+});
+
+Deno.test("a shard message counts once for each subscriber", async () => {
+  await simulate(async (world) => {
+    const [node] = await startCluster(
+      world,
+      1,
+      "cluster-slot-stats-enabled net",
+    );
+    for (const client of [await node.connect(), await node.connect()]) {
+      await client.call("SSUBSCRIBE", "b");
+    }
+    await node.call("CONFIG", "RESETSTAT");
+    await node.call("SPUBLISH", "b", "hello");
+    const [[, metrics]] = await node.call(
+      "CLUSTER",
+      "SLOT-STATS",
+      "SLOTSRANGE",
+      3300,
+      3300,
+    ) as Row[];
+    const message = "*3\r\n$8\r\nsmessage\r\n$1\r\nb\r\n$5\r\nhello\r\n";
+    assert.equal(metrics.at(-1), ":2\r\n".length + 2 * message.length);
   });
 });
