@@ -52,15 +52,6 @@ const REDIS_OPTIONS = [
     "Maximum number of commands whose keys are prefetched together.",
     redis(OWN_PREFETCH),
   ),
-  number(
-    "aof-load-corrupt-tail-max-size",
-    0n,
-    [0n, LONG_MAX],
-    "Maximum size of a corrupt AOF tail that is truncated at startup.",
-    redis(
-      "The server does not start with a corrupt AOF. Repair it with `aikv-check`.",
-    ),
-  ),
   bool(
     "key-memory-histograms",
     false,

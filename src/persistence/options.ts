@@ -157,6 +157,13 @@ export const PERSISTENCE_OPTIONS = [
     true,
     "Load an AOF that ends in an incomplete command or transaction, and truncate it there. With `no`, the server refuses to start.",
   ),
+  option.number(
+    "aof-load-corrupt-tail-max-size",
+    0n,
+    [0n, LONG_MAX],
+    "At startup, cut up to this many bytes off the end of a corrupt AOF file, with any writes in them, and keep them in a file beside it. With 0, the server refuses to start.",
+    { since: "8" },
+  ),
   option.bool(
     "aof-use-rdb-preamble",
     true,

@@ -16,6 +16,7 @@ import {
   type RunFailure,
   type Stretch,
 } from "./log_reader.ts";
+import { moveTail } from "./repair.ts";
 import { Surveyor } from "./survey.ts";
 import { startOfFile, writtenBytes } from "./file_ends.ts";
 
@@ -33,6 +34,8 @@ export interface LoadParts {
   readonly needsBase?: boolean;
   /** `aof-load-truncated` */
   readonly mayTruncate: boolean;
+  /** `aof-load-corrupt-tail-max-size` */
+  readonly corruptBytesMax: number;
   /** The position matters more than the complete commands of a torn write, which was never synced. */
   readonly needsPosition?: boolean;
   /** Whether the base that was loaded, or the LSM store, has a position. */
@@ -315,7 +318,9 @@ class Loader {
         return true;
       case "cutOff":
         // A length that is wrong takes all that follows for a part of its value.
-        if (this.#hasCommands(name, end.offset)) return this.#badFormat(name);
+        if (this.#hasCommands(name, end.offset)) {
+          return this.#cutCorruptTail(name, end.validBytes);
+        }
         this.#truncate(name, isLast, end.validBytes, "incomplete command");
         if (end.validBytes < end.offset) this.#unchecked = undefined;
         return true;
@@ -325,9 +330,10 @@ class Loader {
         );
         // A base was whole on the disk before the manifest named it: no crash tore it.
         if (
-          !end.isAtEnd || name === this.#parts.directory.manifest.base?.name
+          !end.isAtEnd || !isLast ||
+          name === this.#parts.directory.manifest.base?.name
         ) {
-          return this.#badFormat(name);
+          return this.#cutCorruptTail(name, end.validBytes);
         }
         // Part of it has been run.
         this.#truncate(name, isLast, end.validBytes, "checksum mismatch");
@@ -338,7 +344,7 @@ class Loader {
           `Unknown command '${runner.unknownName}' reading the append only file ${name}. Check the rename-command lines. If another server wrote the file, run BGREWRITEAOF there, or migrate with its RDB file.`,
         );
       case "badFormat":
-        return this.#badFormat(name);
+        return this.#cutCorruptTail(name, end.validBytes);
       case "failed":
         return this.#failCommand(name, end.offset, runner.failure!);
       case "outOfMemory":
@@ -378,10 +384,40 @@ class Loader {
     throw new AofError(message);
   }
 
-  #badFormat(name: string): never {
-    return this.#fail(
-      `Bad file format reading the append only file ${name}. Back it up, then run bin/aikv-check <filename.manifest> to see what can be recovered and how`,
+  /** Fails unless the operator allows that. All is loaded once more, as a part of the tail may have run. */
+  #cutCorruptTail(name: string, validBytes: number): false {
+    const { corruptBytesMax, directory, log } = this.#parts;
+    const bytes = directory.sizeOf(name) - validBytes;
+    if (bytes > corruptBytesMax) {
+      this.#fail(
+        `Bad file format reading the append only file ${name}. Back it up, then run bin/aikv-check <filename.manifest> to see what can be recovered and how. To start without its last ${bytes} bytes and the writes in them, set aof-load-corrupt-tail-max-size to that.`,
+      );
+    }
+    let kept = `${name}.corrupt`;
+    while (directory.exists(kept)) kept += "~";
+    try {
+      moveTail(
+        directory.files,
+        directory.path(name),
+        validBytes,
+        directory.path(kept),
+      );
+    } catch (error) {
+      this.#fail(
+        `Error truncating the AOF file ${name}: ${fileErrorText(error)}`,
+      );
+    }
+    log.warning(
+      `Moved a corrupt AOF file tail of ${bytes} bytes to ${kept}. The AOF file ${name} is loaded anyway because aof-load-corrupt-tail-max-size is enabled.`,
     );
+    this.#noteTruncated(bytes, "corrupt tail");
+    this.#parts.flushAll();
+    return false;
+  }
+
+  #noteTruncated(bytes: number, why: string): void {
+    this.#truncatedBytes += bytes;
+    this.#truncatedWhy = [this.#truncatedWhy, why].filter(Boolean).join(", ");
   }
 
   /** Cuts what is not whole off the last file, if that may be. */
@@ -414,8 +450,7 @@ class Loader {
         `Error truncating the AOF file ${name}: ${fileErrorText(error)}`,
       );
     }
-    this.#truncatedBytes += bytes - validBytes;
-    this.#truncatedWhy = [this.#truncatedWhy, why].filter(Boolean).join(", ");
+    this.#noteTruncated(bytes - validBytes, why);
     log.warning(
       `Loaded ${name} without its incomplete end, as aof-load-truncated allows`,
     );

@@ -14,22 +14,41 @@ export interface Omission extends Stretch {
 }
 
 /**
- * Replaces a file by a copy without some ranges. The old file is there until the new one is on the
- * disk. Throws `FileError`.
+ * Replaces a file by a copy without some ranges. The old file is there until the new one is
+ * on the disk. Throws `FileError`.
+ *
+ * @param target where the copy goes instead
  */
 export function leaveOut(
   files: Files,
   path: string,
   omissions: readonly Omission[],
+  target: string = path,
 ): void {
   const source = files.openPositioned(path);
   try {
-    replaceFile(files, path, (file) => copyWithout(source, file, omissions), {
+    replaceFile(files, target, (file) => copyWithout(source, file, omissions), {
       path: `${path}.repaired`,
     });
   } finally {
     source.close();
   }
+}
+
+/** Truncates a file once its tail is on the disk as another. Throws `FileError`. */
+export function moveTail(
+  files: Files,
+  path: string,
+  offset: number,
+  target: string,
+): void {
+  leaveOut(
+    files,
+    path,
+    [{ offset: 0, bytes: offset, isChecksum: false }],
+    target,
+  );
+  files.truncate(path, offset);
 }
 
 function copyWithout(

@@ -603,6 +603,7 @@ export class AppendOnly implements CheckpointLog {
       runner: this.#runner,
       needsBase: !this.#hasStore || directory === this.#other,
       mayTruncate: this.#storage.options.aofLoadTruncated,
+      corruptBytesMax: this.#storage.options.aofLoadCorruptTailMaxSize,
       hasBasePosition: () => this.#basePosition !== undefined,
       // A repair may keep commands without their checksum, and those are no torn write.
       needsPosition: this.#storage.isElectedByPosition() &&
