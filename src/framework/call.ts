@@ -302,6 +302,12 @@ export class Call {
     return entry;
   }
 
+  /** Replies with an error and returns undefined, which is how a parser reports failure. */
+  refuse(error: string): undefined {
+    this.reply.error(error);
+    return undefined;
+  }
+
   /** Deletes a collection that has become empty, and notifies `del`. */
   removeIfEmpty(entry: number, index: number, length: number): void {
     if (length !== 0) return;

@@ -59,8 +59,7 @@ export function readScanCursor(
   const value = BigInt(parts?.[2] || 0);
   const isNegative = /^-[1-9]/.test(text) && value <= INT64_MAX + 1n;
   if (parts === null || value > UINT64_MAX || isNegative) {
-    call.reply.error("ERR invalid cursor");
-    return undefined;
+    return call.refuse("ERR invalid cursor");
   }
   return Number(BigInt.asUintN(bits, parts[1] === "-" ? -value : value));
 }
@@ -88,7 +87,7 @@ export function readScanOptions(
     if (hasValue && call.argIs(index, "count")) {
       const count = needRounded(call, value);
       if (count === undefined) return undefined;
-      if (count < 1) return refuse(call);
+      if (count < 1) return call.refuse(errors.SYNTAX);
       options.count = count;
     } else if (hasValue && call.argIs(index, "match")) {
       options.pattern = call.argIs(value, "*") ? 0 : value;
@@ -100,19 +99,16 @@ export function readScanOptions(
       hasValue && (flags & SCAN_IN_SLOT) !== 0 && call.argIs(index, "slot")
     ) {
       if (options.slot !== 0) {
-        return refuse(call, "ERR SLOT option can only be specified once");
+        return call.refuse("ERR SLOT option can only be specified once");
       }
       options.slot = value;
     } else {
       const only = BARE.find(({ word }) => call.argIs(index, word));
-      if (only === undefined) return refuse(call);
+      if (only === undefined) return call.refuse(errors.SYNTAX);
       const { flag, command } = only;
       if ((flags & flag) === 0) {
         const word = only.word.toUpperCase();
-        return refuse(
-          call,
-          `ERR ${word} option can only be used in ${command}`,
-        );
+        return call.refuse(`ERR ${word} option can only be used in ${command}`);
       }
       options.isBare = true;
       index++;
@@ -121,9 +117,4 @@ export function readScanOptions(
     index += 2;
   }
   return options;
-}
-
-function refuse(call: Call, error: string = errors.SYNTAX): undefined {
-  call.reply.error(error);
-  return undefined;
 }

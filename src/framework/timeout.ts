@@ -10,7 +10,7 @@ import type { Call } from "./call.ts";
 export function readTimeout(call: Call, index: number): number | undefined {
   const seconds = call.argDouble(index);
   if (seconds === undefined) {
-    return refuse(call, "ERR timeout is not a float or out of range");
+    return call.refuse("ERR timeout is not a float or out of range");
   }
   return checked(call, Math.ceil(seconds * 1000));
 }
@@ -19,20 +19,15 @@ export function readTimeout(call: Call, index: number): number | undefined {
 export function readTimeoutMs(call: Call, index: number): number | undefined {
   const value = roundedInteger(call, index);
   if (value === undefined) {
-    return refuse(call, "ERR timeout is not an integer or out of range");
+    return call.refuse("ERR timeout is not an integer or out of range");
   }
   return checked(call, value);
 }
 
 function checked(call: Call, timeoutMs: number): number | undefined {
-  if (timeoutMs < 0) return refuse(call, "ERR timeout is negative");
+  if (timeoutMs < 0) return call.refuse("ERR timeout is negative");
   if (timeoutMs + call.nowMs > 2 ** 63) {
-    return refuse(call, "ERR timeout is out of range");
+    return call.refuse("ERR timeout is out of range");
   }
   return timeoutMs;
-}
-
-function refuse(call: Call, error: string): undefined {
-  call.reply.error(error);
-  return undefined;
 }

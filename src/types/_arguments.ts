@@ -17,17 +17,6 @@ export function countedKeys(index: number, ...flags: KeyFlag[]): KeySpec {
   };
 }
 
-/** Replies with an error and returns undefined, which is how a parser reports failure. */
-export function refuse(call: Call, error: string): undefined {
-  call.reply.error(error);
-  return undefined;
-}
-
-/** Replies with a syntax error and returns undefined. */
-export function refuseSyntax(call: Call): undefined {
-  return refuse(call, errors.SYNTAX);
-}
-
 /**
  * Reads `count [WITHVALUES]` of `HRANDFIELD`, or the same with another lower-case `word`.
  * Returns the count, or undefined after an error reply.
@@ -35,9 +24,9 @@ export function refuseSyntax(call: Call): undefined {
 export function readRandomCount(call: Call, word: string): bigint | undefined {
   const count = call.needNegatable(2);
   if (count === undefined || call.argc === 3) return count;
-  if (call.argc > 4 || !call.argIs(3, word)) return refuseSyntax(call);
+  if (call.argc > 4 || !call.argIs(3, word)) return call.refuse(errors.SYNTAX);
   return count < -RANDOM_PAIRS_MAX || count > RANDOM_PAIRS_MAX
-    ? refuse(call, "ERR value is out of range")
+    ? call.refuse("ERR value is out of range")
     : count;
 }
 

@@ -1,7 +1,8 @@
 /** The arguments and the waits that the pops and moves of lists and sorted sets share. */
 
 import type { Call } from "../framework/call.ts";
-import { indexesFrom, refuseSyntax } from "./_arguments.ts";
+import * as errors from "../framework/errors.ts";
+import { indexesFrom } from "./_arguments.ts";
 import type { Reply } from "../core/mod.ts";
 
 function replyNullArray(reply: Reply): void {
@@ -50,16 +51,16 @@ export function readMultiPop(
   if (keyCount === undefined) return undefined;
   const firstKey = index + 1;
   const where = firstKey + keyCount;
-  if (where >= call.argc) return refuseSyntax(call);
+  if (where >= call.argc) return call.refuse(errors.SYNTAX);
   const isFront = call.argIs(where, front);
-  if (!isFront && !call.argIs(where, back)) return refuseSyntax(call);
+  if (!isFront && !call.argIs(where, back)) return call.refuse(errors.SYNTAX);
   if (call.argc === where + 1) return { firstKey, keyCount, isFront, count: 1 };
   if (call.argc === where + 2 || !call.argIs(where + 1, "count")) {
-    return refuseSyntax(call);
+    return call.refuse(errors.SYNTAX);
   }
   const count = readCountOption(call, where + 2);
   if (count === undefined) return undefined;
-  if (call.argc > where + 3) return refuseSyntax(call);
+  if (call.argc > where + 3) return call.refuse(errors.SYNTAX);
   return { firstKey, keyCount, isFront, count };
 }
 

@@ -58,7 +58,7 @@ export const aclList: CommandSpec = {
   complexity: "O(N) for N users",
   arity: 2,
   flags: ["admin", "noscript", "loading", "stale", "sentinel"],
-  handler: aclListHandler,
+  handler: (call) => call.reply.texts(call.services.access.users.lines()),
 };
 
 /** `ACL SETUSER` */
@@ -108,7 +108,7 @@ export const aclWhoami: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["noscript", "loading", "stale", "sentinel"],
-  handler: aclWhoamiHandler,
+  handler: (call) => call.reply.text(call.client.user.name),
 };
 
 function aclSetuserHandler(call: Call): void {
@@ -185,14 +185,6 @@ function replyDatabases(reply: Reply, selector: Selector): void {
   else reply.text(databases.length === 0 ? "" : describeDatabases(selector));
 }
 
-function aclListHandler(call: Call): void {
-  call.reply.texts(call.services.access.users.lines());
-}
-
 function aclUsersHandler(call: Call): void {
   call.reply.texts(call.services.access.users.all().map(({ name }) => name));
-}
-
-function aclWhoamiHandler(call: Call): void {
-  call.reply.text(call.client.user.name);
 }

@@ -190,17 +190,13 @@ function readHelloOptions(call: Call): HelloOptions | undefined {
       i += 2;
     } else if (following >= 1 && call.argIs(i, "setname")) {
       const name = call.argText(i + 1);
-      if (!isClientName(name)) {
-        call.reply.error(NAME_ERROR);
-        return undefined;
-      }
+      if (!isClientName(name)) return call.refuse(NAME_ERROR);
       options.name = name;
       i++;
     } else {
-      call.reply.error(
+      return call.refuse(
         `ERR Syntax error in HELLO option '${call.argPrinted(i)}'`,
       );
-      return undefined;
     }
   }
   return options;

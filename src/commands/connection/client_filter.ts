@@ -163,10 +163,7 @@ export function chooseClients(
   if (isKill) filter.tests.set("skipme", (client) => client !== call.client);
   for (let i = 2; i < call.argc;) {
     const next = readFilter(call, i, filter, isKill);
-    if (typeof next === "string") {
-      call.reply.error(next);
-      return undefined;
-    }
+    if (typeof next === "string") return call.refuse(next);
     i = next;
   }
   return filter.choose(call);

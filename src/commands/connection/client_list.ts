@@ -26,7 +26,7 @@ export const clientId: CommandSpec = {
   arity: 2,
   flags: ["noscript", "loading", "stale", "sentinel"],
   acl: ["connection"],
-  handler: clientIdHandler,
+  handler: (call) => call.reply.integer(call.client.id),
 };
 
 /** `CLIENT INFO` */
@@ -95,10 +95,6 @@ export const clientList: CommandSpec = {
   ],
   handler: clientListHandler,
 };
-
-function clientIdHandler(call: Call): void {
-  call.reply.integer(call.client.id);
-}
 
 function clientInfoHandler(call: Call): void {
   call.services.figures.settle();

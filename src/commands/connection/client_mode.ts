@@ -73,8 +73,7 @@ function clientReplyHandler(call: Call): void {
 function needSwitch(call: Call): boolean | undefined {
   if (call.argIs(2, "on")) return true;
   if (call.argIs(2, "off")) return false;
-  call.reply.error(errors.SYNTAX);
-  return undefined;
+  return call.refuse(errors.SYNTAX);
 }
 
 function clientNoEvictHandler(call: Call): void {

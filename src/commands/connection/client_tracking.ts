@@ -122,8 +122,7 @@ function parseOptions(call: Call): TrackingOptions | undefined {
     else if (call.argIs(i, "optout")) options.isOptOut = true;
     else if (call.argIs(i, "noloop")) options.isNoLoop = true;
     else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
   }
   return options;
@@ -136,14 +135,14 @@ function parseRedirect(
   isSecond: boolean,
 ): number | undefined {
   if (isSecond) {
-    call.reply.error("ERR A client can only redirect to a single other client");
-    return undefined;
+    return call.refuse(
+      "ERR A client can only redirect to a single other client",
+    );
   }
   const id = call.needInteger(index);
   if (id === undefined) return undefined;
   if (call.services.clients.get(Number(id)) === undefined) {
-    call.reply.error("ERR The client ID you want redirect to does not exist");
-    return undefined;
+    return call.refuse("ERR The client ID you want redirect to does not exist");
   }
   return Number(id);
 }

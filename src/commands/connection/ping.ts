@@ -48,7 +48,7 @@ export const echo: CommandSpec = {
   acl: ["connection"],
   arguments: [string("message")],
   traits: { scope: "node", runsAnywhere: true },
-  handler: echoHandler,
+  handler: (call) => call.reply.bulk(call.argPtr(1), call.argLength(1)),
 };
 
 /** `SELECT` */
@@ -84,10 +84,6 @@ function replyLikeMessage(call: Call): void {
   call.reply.text("pong");
   if (call.argc === 1) call.reply.text("");
   else call.reply.bulk(call.argPtr(1), call.argLength(1));
-}
-
-function echoHandler(call: Call): void {
-  call.reply.bulk(call.argPtr(1), call.argLength(1));
 }
 
 function selectHandler(call: Call): void {

@@ -74,14 +74,12 @@ function databaseOrReply(call: Call, index: number): number | undefined {
   const value = needRounded(call, index);
   if (value === undefined) return undefined;
   if (value < INT32_MIN || value > INT32_MAX) {
-    call.reply.error(
+    return call.refuse(
       `ERR value is out of range, value must between ${INT32_MIN} and ${INT32_MAX}`,
     );
-    return undefined;
   }
   if (value < 0 || value >= call.keyspace.databases) {
-    call.reply.error(errors.DB_OUT_OF_RANGE);
-    return undefined;
+    return call.refuse(errors.DB_OUT_OF_RANGE);
   }
   return value;
 }
@@ -101,10 +99,7 @@ function copyOptionsOrReply(call: Call): CopyOptions | undefined {
       const named = databaseOrReply(call, index);
       if (named === undefined) return undefined;
       db = named;
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
   return { db, replace };
 }

@@ -38,7 +38,7 @@ export const expire: CommandSpec = {
   ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   arguments: [key("key"), integer("seconds"), CONDITION],
-  handler: expireHandler,
+  handler: (call) => expireGeneric(call, "now", 1000n),
 };
 
 /** `PEXPIRE` */
@@ -49,7 +49,7 @@ export const pexpire: CommandSpec = {
   ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   arguments: [key("key"), integer("milliseconds"), CONDITION],
-  handler: pexpireHandler,
+  handler: (call) => expireGeneric(call, "now", 1n),
 };
 
 /** `EXPIREAT` */
@@ -60,7 +60,7 @@ export const expireat: CommandSpec = {
   ...EXPIRE,
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   arguments: [key("key"), unixTime("unix-time-seconds"), CONDITION],
-  handler: expireatHandler,
+  handler: (call) => expireGeneric(call, "epoch", 1000n),
 };
 
 /** `PEXPIREAT` */
@@ -72,7 +72,7 @@ export const pexpireat: CommandSpec = {
   history: [["7.0.0", "Accepts `NX`, `XX`, `GT` and `LT`."]],
   arguments: [key("key"), unixTime("unix-time-milliseconds"), CONDITION],
   traits: { inStream: { expiryAt: 2 } },
-  handler: pexpireatHandler,
+  handler: (call) => expireGeneric(call, "epoch", 1n),
 };
 
 /** `PERSIST` */
@@ -108,21 +108,18 @@ function conditionsOrReply(call: Call): number | undefined {
       // As C prints it: up to a zero byte, line ends cut off.
       const shown = call.argPrinted(index);
       const text = `ERR Unsupported option ${shown}`;
-      call.reply.error(text.replace(/[\r\n]+$/, ""));
-      return undefined;
+      return call.refuse(text.replace(/[\r\n]+$/, ""));
     }
   }
   if ((conditions & NX) !== 0 && conditions !== NX) {
-    call.reply.error(
+    return call.refuse(
       "ERR NX and XX, GT or LT options at the same time are not compatible",
     );
-    return undefined;
   }
   if ((conditions & (GT | LT)) === (GT | LT)) {
-    call.reply.error(
+    return call.refuse(
       "ERR GT and LT options at the same time are not compatible",
     );
-    return undefined;
   }
   return conditions;
 }
@@ -141,8 +138,7 @@ function whenOrReply(
   const offsetMs = value * unitMs;
   const whenMs = offsetMs + baseMs;
   if (offsetMs < INT64_MIN || whenMs > INT64_MAX) {
-    call.reply.error(errors.invalidExpire(call.entry.fullName));
-    return undefined;
+    return call.refuse(errors.invalidExpire(call.entry.fullName));
   }
   return whenMs;
 }
@@ -208,22 +204,6 @@ function setExpiry(
   // A client that hears of its own commands' events has the reply first here, as in Redis.
   call.reply.integer(1);
   call.notify("generic", "expire", 1);
-}
-
-function expireHandler(call: Call): void {
-  expireGeneric(call, "now", 1000n);
-}
-
-function pexpireHandler(call: Call): void {
-  expireGeneric(call, "now", 1n);
-}
-
-function expireatHandler(call: Call): void {
-  expireGeneric(call, "epoch", 1000n);
-}
-
-function pexpireatHandler(call: Call): void {
-  expireGeneric(call, "epoch", 1n);
 }
 
 function persistHandler(call: Call): void {

@@ -42,10 +42,7 @@ export const renamenx: CommandSpec = {
 function renameGeneric(call: Call, nx: boolean): boolean | undefined {
   const { x, db } = call;
   const source = call.lookupWrite(1);
-  if (source === 0) {
-    call.reply.error(errors.NO_SUCH_KEY);
-    return undefined;
-  }
+  if (source === 0) return call.refuse(errors.NO_SUCH_KEY);
   const newPtr = call.argPtr(2);
   const newLength = call.argLength(2);
   const isSame = call.argLength(1) === newLength &&
@@ -57,10 +54,9 @@ function renameGeneric(call: Call, nx: boolean): boolean | undefined {
     x.keySlot(newPtr, newLength) !==
       x.keySlot(call.argPtr(1), call.argLength(1));
   if (changesSlot && breaksLink(call, source)) {
-    call.reply.error(
+    return call.refuse(
       "CROSSSLOT The key has a compaction rule, so its new name must hash to the same slot",
     );
-    return undefined;
   }
   const old = call.keyspace.typeOf(replaced);
   const moveInCore = (): number =>

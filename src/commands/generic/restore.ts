@@ -289,8 +289,7 @@ function store(
 function decodeOrReply(call: Call, payload: Payload): Decoded | undefined {
   const { x, services } = call;
   if (!payload.isSound) {
-    call.reply.error("ERR DUMP payload version or checksum are wrong");
-    return undefined;
+    return call.refuse("ERR DUMP payload version or checksum are wrong");
   }
   if (payload.decode()) {
     const decoded = x.restoreIsDocument() === 0 ? "value" : parse(call);
@@ -305,8 +304,7 @@ function decodeOrReply(call: Call, payload: Payload): Decoded | undefined {
   services.log.commands.warning(
     `Internal error in RDB reading of RESTORE: ${problem} (key '${name}')`,
   );
-  call.reply.error("ERR Bad data format");
-  return undefined;
+  return call.refuse("ERR Bad data format");
 }
 
 /** The document of the text that was decoded; undefined if it is none. */

@@ -173,10 +173,7 @@ function readOptions(call: Call, mayStore: boolean): SortOptions | undefined {
     } else if (call.argIs(index, "get") && left >= 1) {
       if (!mayFollow(call, "GET", ++index)) return undefined;
       options.gets.push(readSortPattern(call, index));
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
   return options;
 }

@@ -20,7 +20,7 @@ export const publish: CommandSpec = {
     mayFailInStream: true,
     runsAnywhere: true,
   },
-  handler: publishHandler,
+  handler: (call) => send(call, "channel"),
 };
 
 /** `SPUBLISH` */
@@ -42,16 +42,8 @@ export const spublish: CommandSpec = {
     mayFailInStream: true,
     forwarding: { kind: "channel" },
   },
-  handler: spublishHandler,
+  handler: (call) => send(call, "shard"),
 };
-
-function publishHandler(call: Call): void {
-  send(call, "channel");
-}
-
-function spublishHandler(call: Call): void {
-  send(call, "shard");
-}
 
 /** Delivers the message here, and has subscribers elsewhere hear it, too. */
 function send(call: Call, audience: "channel" | "shard"): void {

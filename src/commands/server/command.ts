@@ -22,7 +22,7 @@ const commandCount: CommandSpec = {
   arity: 2,
   flags: ["loading", "stale", "sentinel"],
   acl: ["connection"],
-  handler: commandCountHandler,
+  handler: (call) => call.reply.integer(call.services.table.commands.length),
 };
 
 const commandList: CommandSpec = {
@@ -78,10 +78,6 @@ function commandHandler(call: Call): void {
   for (const entry of commands) {
     replyInfo(call.reply, call.services.table, entry);
   }
-}
-
-function commandCountHandler(call: Call): void {
-  call.reply.integer(call.services.table.commands.length);
 }
 
 function commandListHandler(call: Call): void {

@@ -20,7 +20,7 @@ export const commandGetkeys: CommandSpec = {
     string("command"),
     string("arg", { optional: true, multiple: true }),
   ],
-  handler: commandGetkeysHandler,
+  handler: (call) => replyKeys(call, false),
 };
 
 /** `COMMAND GETKEYSANDFLAGS` */
@@ -37,19 +37,11 @@ export const commandGetkeysandflags: CommandSpec = {
     string("command"),
     string("arg", { optional: true, multiple: true }),
   ],
-  handler: commandGetkeysandflagsHandler,
+  handler: (call) => replyKeys(call, true),
 };
 
 /** Where the call that is asked about begins among the arguments. */
 const OFFSET = 2;
-
-function commandGetkeysHandler(call: Call): void {
-  replyKeys(call, false);
-}
-
-function commandGetkeysandflagsHandler(call: Call): void {
-  replyKeys(call, true);
-}
 
 function replyKeys(call: Call, withFlags: boolean): void {
   const { reply } = call;

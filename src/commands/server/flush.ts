@@ -118,7 +118,7 @@ export const dbsize: CommandSpec = {
     forwarding: everywhere("sum"),
     usesAllKeys: true,
   },
-  handler: dbsizeHandler,
+  handler: (call) => call.reply.integer(call.keyspace.shownSize(call.db)),
 };
 
 const INT32_MIN = -(2 ** 31);
@@ -129,8 +129,7 @@ function isAsyncOrReply(call: Call): boolean | undefined {
   if (call.argc === 1) return call.services.config.values.lazyfreeLazyUserFlush;
   if (call.argc === 2 && call.argIs(1, "sync")) return false;
   if (call.argc === 2 && call.argIs(1, "async")) return true;
-  call.reply.error(errors.SYNTAX);
-  return undefined;
+  return call.refuse(errors.SYNTAX);
 }
 
 /** Empties all databases, or the client's own. */
@@ -209,8 +208,4 @@ function swapdbHandler(call: Call): void {
   }
   call.addDirty(1);
   call.reply.ok();
-}
-
-function dbsizeHandler(call: Call): void {
-  call.reply.integer(call.keyspace.shownSize(call.db));
 }

@@ -16,7 +16,7 @@ const moduleList: CommandSpec = {
   arity: 2,
   flags: ["admin", "noscript"],
   tips: ["nondeterministic_output_order"],
-  handler: moduleListHandler,
+  handler: (call) => replyModules(call.reply),
 };
 
 /** `MODULE LOAD` */
@@ -91,10 +91,6 @@ export const module: CommandSpec = {
     moduleUnload,
   ],
 };
-
-function moduleListHandler(call: Call): void {
-  replyModules(call.reply);
-}
 
 function moduleLoadHandler(call: Call): void {
   call.reply.error(

@@ -130,8 +130,7 @@ export function needLimit(call: Call, index: number): number | undefined {
   const limit = needRounded(call, index);
   if (limit === undefined) return undefined;
   if (limit > 0) return limit;
-  call.reply.error("ERR LIMIT must be positive");
-  return undefined;
+  return call.refuse("ERR LIMIT must be positive");
 }
 
 function arscanHandler(call: Call): void {

@@ -26,7 +26,6 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { replyMark } from "../../string/commands/_values.ts";
-import { refuse } from "../../_arguments.ts";
 import { INVALID_INDEX } from "./_array.ts";
 import {
   compilePosix,
@@ -127,10 +126,10 @@ function readSearch(call: Call): Search | undefined {
     const word = call.argWord(i);
     const kind = KINDS.get(word);
     const hasValue = kind !== undefined || word === "limit";
-    if (hasValue && i + 1 === call.argc) return refuse(call, errors.SYNTAX);
+    if (hasValue && i + 1 === call.argc) return call.refuse(errors.SYNTAX);
     if (kind !== undefined) {
       const problem = checkCondition(call, kind, ++i, conditions.length);
-      if (problem !== undefined) return refuse(call, problem);
+      if (problem !== undefined) return call.refuse(problem);
       conditions.push({ kind, argument: i });
     } else if (word === "limit") {
       const value = needLimit(call, ++i);
@@ -140,9 +139,9 @@ function readSearch(call: Call): Search | undefined {
     else if (word === "nocase") flags |= GREP_IGNORE_CASE;
     else if (word === "and") flags |= GREP_ALL;
     else if (word === "or") flags &= ~GREP_ALL;
-    else return refuse(call, errors.SYNTAX);
+    else return call.refuse(errors.SYNTAX);
   }
-  if (conditions.length === 0) return refuse(call, errors.SYNTAX);
+  if (conditions.length === 0) return call.refuse(errors.SYNTAX);
   const regexes = compileAll(call, conditions, flags);
   return regexes && { conditions, regexes, flags, limit };
 }
@@ -182,7 +181,7 @@ function compileAll(
     return regexes;
   } catch (error) {
     if (!(error instanceof RegexError)) throw error;
-    return refuse(call, error.message);
+    return call.refuse(error.message);
   }
 }
 

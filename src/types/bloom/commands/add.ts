@@ -154,10 +154,7 @@ function addItems(
   const results: number[] = [];
   if (isNew) {
     const parameters = creation(call);
-    if (parameters === undefined) {
-      call.reply.error(NOT_FOUND);
-      return undefined;
-    }
+    if (parameters === undefined) return call.refuse(NOT_FOUND);
     let created = BLOOM_DONE;
     allOrNone(call, () => {
       created = createFilter(call, parameters);

@@ -5,7 +5,6 @@
 
 import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
-import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
 import type { ElementKind } from "./_kinds.ts";
 
@@ -36,15 +35,14 @@ export function readConditionedFields(
       continue;
     }
     if (word !== elements) {
-      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
+      return call.refuse(`ERR unknown argument: ${call.argPrinted(index)}`);
     }
     if (fields !== undefined) {
-      return refuse(call, `ERR ${name} keyword specified multiple times`);
+      return call.refuse(`ERR ${name} keyword specified multiple times`);
     }
     const first = index + 2;
     if (first >= call.argc) {
-      return refuse(
-        call,
+      return call.refuse(
         `ERR ${name} requires at least num${elements} and one ${
           elements.slice(0, -1)
         } argument`,
@@ -53,20 +51,17 @@ export function readConditionedFields(
     const count = roundedInteger(call, index + 1) ?? 0;
     if (count < 1 || count > COUNT_MAX) {
       const parameter = elements === "fields" ? "numFields" : "numMembers";
-      return refuse(
-        call,
+      return call.refuse(
         `ERR Parameter \`${parameter}\` should be greater than 0`,
       );
     }
     if (count > call.argc - first) {
-      return refuse(call, "ERR wrong number of arguments");
+      return call.refuse("ERR wrong number of arguments");
     }
     fields = { first, count, step: 1 };
     index = first + fields.count - 1;
   }
-  if (fields === undefined) return refuse(call, `ERR missing ${name} argument`);
-  if (hasConflict) {
-    return refuse(call, "ERR Multiple condition flags specified");
-  }
+  if (fields === undefined) return call.refuse(`ERR missing ${name} argument`);
+  if (hasConflict) return call.refuse("ERR Multiple condition flags specified");
   return { fields, condition };
 }

@@ -46,22 +46,19 @@ export function readFieldList(
 ): FieldList | undefined {
   if (!call.argIs(2, word)) {
     const name = word.toUpperCase();
-    call.reply.error(
+    return call.refuse(
       `ERR Mandatory argument ${name} is missing or not at the right position`,
     );
-    return undefined;
   }
   const count = roundedInteger(call, 3);
   if (count === undefined || count < 1) {
-    call.reply.error(`ERR Number of ${word} must be a positive integer`);
-    return undefined;
+    return call.refuse(`ERR Number of ${word} must be a positive integer`);
   }
   const first = 4;
   if (count !== call.argc - first) {
-    call.reply.error(
+    return call.refuse(
       `ERR The \`num${word}\` parameter must match the number of arguments`,
     );
-    return undefined;
   }
   return { first, count: call.argc - first, step: 1 };
 }

@@ -14,7 +14,6 @@ import {
   token,
   unixTime,
 } from "../../../framework/spec.ts";
-import { refuse } from "../../_arguments.ts";
 import type { FieldList } from "./_field_list.ts";
 import type { ElementKind } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";
@@ -92,7 +91,7 @@ export function readFieldOptions(
     if (word === elements) {
       if (fields !== undefined) {
         const name = elements.toUpperCase();
-        return refuse(call, `ERR ${name} keyword specified multiple times`);
+        return call.refuse(`ERR ${name} keyword specified multiple times`);
       }
       fields = readCountedFields(call, index + 1, rules);
       if (fields === undefined) return undefined;
@@ -101,10 +100,10 @@ export function readFieldOptions(
     }
     const choice = rules.choices.findIndex((one) => one.words.includes(word));
     if (choice < 0) {
-      return refuse(call, `ERR unknown argument: ${call.argPrinted(index)}`);
+      return call.refuse(`ERR unknown argument: ${call.argPrinted(index)}`);
     }
     if ((made & 1 << choice) !== 0) {
-      return refuse(call, rules.choices[choice].error);
+      return call.refuse(rules.choices[choice].error);
     }
     made |= 1 << choice;
     const time = TIMES[word];
@@ -112,14 +111,14 @@ export function readFieldOptions(
       (words ??= new Set()).add(word);
       continue;
     }
-    if (++index === call.argc) return refuse(call, "ERR missing expire time");
+    if (++index === call.argc) return call.refuse("ERR missing expire time");
     const [unitMs, isRelative] = time;
     const baseMs = isRelative ? call.nowMs : 0;
     whenMs = readFieldTime(call, index, baseMs, unitMs);
     if (whenMs === undefined) return undefined;
   }
   if (fields === undefined) {
-    return refuse(call, `ERR missing ${elements.toUpperCase()} argument`);
+    return call.refuse(`ERR missing ${elements.toUpperCase()} argument`);
   }
   return { fields, words: words ?? NO_WORDS, whenMs };
 }
@@ -131,18 +130,15 @@ function readCountedFields(
   { kind, step }: FieldOptionRules,
 ): FieldList | undefined {
   if (index === call.argc) {
-    call.reply.error(errors.wrongArity(call.entry.fullName));
-    return undefined;
+    return call.refuse(errors.wrongArity(call.entry.fullName));
   }
   const count = roundedInteger(call, index) ?? 0;
   if (count < 1 || count > COUNT_MAX) {
-    call.reply.error(`ERR invalid number of ${kind.word}`);
-    return undefined;
+    return call.refuse(`ERR invalid number of ${kind.word}`);
   }
   const first = index + 1;
   if (count * step > call.argc - first) {
-    call.reply.error("ERR wrong number of arguments");
-    return undefined;
+    return call.refuse("ERR wrong number of arguments");
   }
   return { first, count, step };
 }

@@ -20,14 +20,10 @@ export function readFieldTime(
 ): number | undefined {
   const value = needRounded(call, index);
   if (value === undefined) return undefined;
-  if (value < 0) {
-    call.reply.error("ERR invalid expire time, must be >= 0");
-    return undefined;
-  }
+  if (value < 0) return call.refuse("ERR invalid expire time, must be >= 0");
   const whenMs = value * unitMs + baseMs;
   if (whenMs > TIME_MS_MAX) {
-    call.reply.error(errors.invalidExpire(call.entry.fullName));
-    return undefined;
+    return call.refuse(errors.invalidExpire(call.entry.fullName));
   }
   return whenMs;
 }

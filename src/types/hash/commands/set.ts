@@ -108,8 +108,7 @@ function hmsetHandler(call: Call): void {
 /** How many of the fields stored are new; undefined if an error was replied. */
 function storePairs(call: Call): number | undefined {
   if (call.argc % 2 === 1) {
-    call.reply.error(errors.wrongArity(call.entry.fullName));
-    return undefined;
+    return call.refuse(errors.wrongArity(call.entry.fullName));
   }
   const entry = call.lookupWriteOf(1, TYPE_HASH);
   if (entry === WRONG) return undefined;

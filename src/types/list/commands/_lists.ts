@@ -21,8 +21,7 @@ export function whereArgument(name: string): ArgumentSpec {
 export function readIsLeft(call: Call, index: number): boolean | undefined {
   if (call.argIs(index, "left")) return true;
   if (call.argIs(index, "right")) return false;
-  call.reply.error(errors.SYNTAX);
-  return undefined;
+  return call.refuse(errors.SYNTAX);
 }
 
 /**

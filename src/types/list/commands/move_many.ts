@@ -107,8 +107,7 @@ function readMove(call: Call, options: number): Move | undefined {
     !isExact && !call.argIs(options, "count") ||
     !isBulk && !call.argIs(options + 2, "obo")
   ) {
-    call.reply.error(errors.SYNTAX);
-    return undefined;
+    return call.refuse(errors.SYNTAX);
   }
   const count = readCountOption(call, options + 1);
   return count === undefined ? undefined : { ...ends, count, isExact, isBulk };

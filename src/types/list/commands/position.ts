@@ -51,10 +51,9 @@ function readPositionOptions(call: Call): PositionOptions | undefined {
       const rank = needRoundedNegatable(call, index + 1);
       if (rank === undefined) return undefined;
       if (rank === 0) {
-        call.reply.error(
+        return call.refuse(
           "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
         );
-        return undefined;
       }
       options.rank = rank;
     } else if (hasValue && call.argIs(index, "count")) {
@@ -66,10 +65,7 @@ function readPositionOptions(call: Call): PositionOptions | undefined {
       const maxLength = call.needIntegerIn(index + 1, 0, Infinity, text);
       if (maxLength === undefined) return undefined;
       options.maxLength = maxLength;
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
   return options;
 }

@@ -83,12 +83,12 @@ interface Request {
 function readRequest(call: Call, mayApproximate = false): Request | undefined {
   const keyCount = roundedInteger(call, 1);
   if (keyCount === undefined || keyCount < 1) {
-    call.reply.error("ERR numkeys should be greater than 0");
-    return undefined;
+    return call.refuse("ERR numkeys should be greater than 0");
   }
   if (keyCount > call.argc - 2) {
-    call.reply.error("ERR Number of keys can't be greater than number of args");
-    return undefined;
+    return call.refuse(
+      "ERR Number of keys can't be greater than number of args",
+    );
   }
   const end = 2 + keyCount;
   let limit = 0;
@@ -99,13 +99,11 @@ function readRequest(call: Call, mayApproximate = false): Request | undefined {
       continue;
     }
     if (!call.argIs(index, "limit") || ++index === call.argc) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
     const value = roundedInteger(call, index);
     if (value === undefined || value < 0) {
-      call.reply.error("ERR LIMIT can't be negative");
-      return undefined;
+      return call.refuse("ERR LIMIT can't be negative");
     }
     limit = value;
   }

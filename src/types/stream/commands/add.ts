@@ -169,10 +169,9 @@ class OptionReader {
   ): number | undefined {
     const { call } = this;
     if (this.strategy !== undefined) {
-      call.reply.error(
+      return call.refuse(
         "ERR syntax error, MAXLEN and MINID options at the same time are not compatible",
       );
-      return undefined;
     }
     this.isApproximate = false;
     if (index + 2 < call.argc) {
@@ -184,8 +183,7 @@ class OptionReader {
       const lengthMax = call.needInteger(index);
       if (lengthMax === undefined) return undefined;
       if (lengthMax < 0) {
-        call.reply.error("ERR The MAXLEN argument must be >= 0.");
-        return undefined;
+        return call.refuse("ERR The MAXLEN argument must be >= 0.");
       }
       this.lengthMax = Number(lengthMax);
     } else if (!readId(call, index, START)) return undefined;

@@ -124,8 +124,7 @@ function readClaimOptions(call: Call): ClaimOptions | undefined {
       if (!readId(call, lastIdIndex)) return undefined;
     } else {
       const option = call.argPrinted(index);
-      call.reply.error(`ERR Unrecognized XCLAIM option '${option}'`);
-      return undefined;
+      return call.refuse(`ERR Unrecognized XCLAIM option '${option}'`);
     }
   }
   // A time that cannot be is taken for a clock that goes wrong.
@@ -210,19 +209,14 @@ function readAutoClaimOptions(call: Call): AutoClaimOptions | undefined {
   for (let index = 6; index < call.argc; index++) {
     if (call.argIs(index, "count") && index + 1 < call.argc) {
       const given = call.argInteger(++index);
-      if (given === undefined) {
-        call.reply.error("ERR COUNT must be > 0");
-        return undefined;
-      }
+      if (given === undefined) return call.refuse("ERR COUNT must be > 0");
       if (given < 1n || given > AUTOCLAIM_COUNT_MAX) {
-        call.reply.error("ERR COUNT must be > 0");
-        return undefined;
+        return call.refuse("ERR COUNT must be > 0");
       }
       count = Number(given);
     } else if (call.argIs(index, "justid")) justId = true;
     else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
   }
   return { count, justId };

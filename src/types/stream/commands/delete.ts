@@ -81,27 +81,19 @@ function readOptions(call: Call, first: number): DeleteOptions | undefined {
     else if (call.argIs(index, "ids") && index + 1 < call.argc) {
       const count = roundedInteger(call, index + 1);
       if (count === undefined || count <= 0) {
-        call.reply.error("ERR Number of IDs must be a positive integer");
-        return undefined;
+        return call.refuse("ERR Number of IDs must be a positive integer");
       }
       firstId = index + 2;
       if (count > call.argc - firstId) {
-        call.reply.error(
+        return call.refuse(
           "ERR The `numids` parameter must match the number of arguments",
         );
-        return undefined;
       }
       ids = count;
       index = firstId + ids - 1;
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
-  if (ids === 0) {
-    call.reply.error(errors.SYNTAX);
-    return undefined;
-  }
+  if (ids === 0) return call.refuse(errors.SYNTAX);
   return { references: references ?? REFERENCES_KEEP, firstId, ids };
 }
 

@@ -88,22 +88,17 @@ function readSetIdOptions(
       entriesAdded = call.needInteger(index + 1);
       if (entriesAdded === undefined) return undefined;
       if (entriesAdded < 0) {
-        call.reply.error("ERR entries_added must be positive");
-        return undefined;
+        return call.refuse("ERR entries_added must be positive");
       }
     } else if (hasMore && call.argIs(index, "maxdeletedid")) {
       if (!readId(call, index + 1, START)) return undefined;
       // A rewritten log has this for a stream that was set back: see the handler.
       if (call.x.streamIdIsBelowStart() !== 0 && !call.isPropagated) {
-        call.reply.error(
+        return call.refuse(
           "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id",
         );
-        return undefined;
       }
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
   return { entriesAdded };
 }

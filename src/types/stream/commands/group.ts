@@ -153,8 +153,7 @@ function readOptions(
       const read = call.needInteger(++index);
       if (read === undefined) return undefined;
       if (read < STREAM_READ_UNKNOWN) {
-        call.reply.error("ERR value for ENTRIESREAD must be positive or -1");
-        return undefined;
+        return call.refuse("ERR value for ENTRIESREAD must be positive or -1");
       }
       entriesRead = read;
     } else {

@@ -16,7 +16,6 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { tellNewerRedis } from "../../../framework/translation.ts";
-import { refuse } from "../../_arguments.ts";
 import { findGroup, needIds } from "./_ids.ts";
 
 /** `XNACK` */
@@ -65,7 +64,7 @@ interface NackOptions {
 function readOptions(call: Call): NackOptions | undefined {
   const mode = DELIVERIES.find(([name]) => call.argIs(3, name));
   if (mode === undefined) {
-    return refuse(call, "ERR mode must be SILENT, FAIL, or FATAL");
+    return call.refuse("ERR mode must be SILENT, FAIL, or FATAL");
   }
   let deliveries = mode[1];
   let force = false;
@@ -78,26 +77,26 @@ function readOptions(call: Call): NackOptions | undefined {
       const count = call.needInteger(++index);
       if (count === undefined) return undefined;
       if (count < 0n) {
-        return refuse(call, "ERR Invalid RETRYCOUNT value, must be >= 0");
+        return call.refuse("ERR Invalid RETRYCOUNT value, must be >= 0");
       }
       deliveries = count;
     } else if (hasMore && call.argIs(index, "ids")) {
       const count = roundedInteger(call, index + 1);
       if (count === undefined || count <= 0 || count > COUNT_MAX) {
-        return refuse(call, "ERR numids must be a positive integer");
+        return call.refuse("ERR numids must be a positive integer");
       }
       firstId = index + 2;
       if (count > call.argc - firstId) {
-        return refuse(call, "ERR number of IDs doesn't match numids");
+        return call.refuse("ERR number of IDs doesn't match numids");
       }
       ids = count;
       index = firstId + ids - 1;
     } else {
       const option = call.argPrinted(index);
-      return refuse(call, `ERR Unrecognized XNACK option '${option}'`);
+      return call.refuse(`ERR Unrecognized XNACK option '${option}'`);
     }
   }
-  if (ids === 0) return refuse(call, "ERR syntax error, expected IDS keyword");
+  if (ids === 0) return call.refuse("ERR syntax error, expected IDS keyword");
   return { firstId, ids, deliveries, force };
 }
 

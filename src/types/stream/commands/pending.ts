@@ -90,10 +90,7 @@ function readPendingOptions(call: Call): PendingOptions | undefined {
   if (call.argIs(3, "idle")) {
     minIdleMs = call.needInteger(4);
     if (minIdleMs === undefined) return undefined;
-    if (call.argc < 8) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    if (call.argc < 8) return call.refuse(errors.SYNTAX);
     start = 5;
   }
   const count = readCount(call, start + 2);

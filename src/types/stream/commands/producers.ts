@@ -16,7 +16,6 @@ import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
 import { idText, readId } from "./_ids.ts";
 import { limitsCommand } from "./_production.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
-import { refuse } from "../../_arguments.ts";
 
 /** `XCFGSET` */
 export const xcfgset: CommandSpec = {
@@ -79,23 +78,22 @@ function readSettings(call: Call): number[] | undefined {
   const values = SETTINGS.map(() => 0);
   for (let index = 2; index < call.argc; index += 2) {
     const at = SETTINGS.findIndex(({ name }) => call.argIs(index, name));
-    if (at < 0 || index + 1 === call.argc) return refuse(call, errors.SYNTAX);
+    if (at < 0 || index + 1 === call.argc) return call.refuse(errors.SYNTAX);
     const { most, name, unit } = SETTINGS[at];
     if (values[at] !== 0) {
-      return refuse(call, `ERR ${name.toUpperCase()} specified multiple times`);
+      return call.refuse(`ERR ${name.toUpperCase()} specified multiple times`);
     }
     const value = needRounded(call, index + 1);
     if (value === undefined) return undefined;
     if (value < 1 || value > most) {
-      return refuse(
-        call,
+      return call.refuse(
         `ERR ${name.toUpperCase()} must be between 1 and ${most} ${unit}`,
       );
     }
     values[at] = value;
   }
   if (call.argc > 2) return values;
-  return refuse(call, "ERR At least one parameter must be specified");
+  return call.refuse("ERR At least one parameter must be specified");
 }
 
 /** Redis 8.8 takes the commands as they are; older ones have no producers. */

@@ -20,7 +20,7 @@ import {
 } from "../../../framework/spec.ts";
 import { groupOf, readCount, readId } from "./_ids.ts";
 import { blockOptionMs } from "../../../framework/blocking_timeout.ts";
-import { indexesFrom, refuse } from "../../_arguments.ts";
+import { indexesFrom } from "../../_arguments.ts";
 
 /** Room for the text of an ID. */
 const ID_BYTES = 48;
@@ -181,18 +181,18 @@ function readOptions(call: Call, isGroup: boolean): ReadOptions | undefined {
     } else if (call.argIs(index, "noack")) {
       if (!isGroup) return refuseGroupOption(call, "NOACK");
       noAck = true;
-    } else return refuse(call, errors.SYNTAX);
+    } else return call.refuse(errors.SYNTAX);
   }
-  if (firstKey === 0) return refuse(call, errors.SYNTAX);
+  if (firstKey === 0) return call.refuse(errors.SYNTAX);
   const streams = (call.argc - firstKey) / 2;
   if (!Number.isInteger(streams)) {
-    return refuse(call, isGroup ? UNBALANCED_GROUP : UNBALANCED);
+    return call.refuse(isGroup ? UNBALANCED_GROUP : UNBALANCED);
   }
   if (isGroup && groupIndex === 0) {
-    return refuse(call, "ERR Missing GROUP option for XREADGROUP");
+    return call.refuse("ERR Missing GROUP option for XREADGROUP");
   }
   if (entriesMax < count) {
-    return refuse(call, "ERR MAXCOUNT must be greater than or equal to COUNT");
+    return call.refuse("ERR MAXCOUNT must be greater than or equal to COUNT");
   }
   return {
     timeoutMs,
@@ -215,7 +215,7 @@ function readLimit(
 ): number | undefined {
   const limit = readCount(call, index);
   return limit === 0
-    ? refuse(call, `ERR ${name} must be a positive integer`)
+    ? call.refuse(`ERR ${name} must be a positive integer`)
     : limit;
 }
 
@@ -226,12 +226,11 @@ function readMinIdle(call: Call, index: number): bigint | undefined {
     "ERR min-idle-time is not an integer or out of range",
   );
   if (minIdleMs === undefined || minIdleMs >= 0n) return minIdleMs;
-  return refuse(call, "ERR min-idle-time must be a positive integer");
+  return call.refuse("ERR min-idle-time must be a positive integer");
 }
 
 function refuseGroupOption(call: Call, option: string): undefined {
-  return refuse(
-    call,
+  return call.refuse(
     `ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
   );
 }

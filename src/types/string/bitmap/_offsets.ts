@@ -46,8 +46,7 @@ export function readBitOffset(
   }
   const byte = Math.floor(offset / 8);
   if (offset < 0 || byte >= stringBytesMax(call)) {
-    call.reply.error(BAD_OFFSET);
-    return undefined;
+    return call.refuse(BAD_OFFSET);
   }
   return { byte, bit: offset % 8 };
 }
@@ -65,8 +64,7 @@ export const INDEX_UNIT: ArgumentSpec = oneOf("unit", [
 export function readIsBits(call: Call, index: number): boolean | undefined {
   if (call.argIs(index, "bit")) return true;
   if (call.argIs(index, "byte")) return false;
-  call.reply.error(errors.SYNTAX);
-  return undefined;
+  return call.refuse(errors.SYNTAX);
 }
 
 /** A range of bits, both ends included; empty if `first` is behind `last`. */

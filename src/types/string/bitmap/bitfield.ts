@@ -170,17 +170,13 @@ function readOperations(call: Call): Operation[] | undefined {
     if (call.argIs(index, "overflow") && left >= 1) {
       overflow = OVERFLOWS.findIndex((name) => call.argIs(index + 1, name));
       if (overflow < 0) {
-        call.reply.error("ERR Invalid OVERFLOW type specified");
-        return undefined;
+        return call.refuse("ERR Invalid OVERFLOW type specified");
       }
       index += 2;
       continue;
     }
     const name = operationName(call, index, left);
-    if (name === undefined) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    if (name === undefined) return call.refuse(errors.SYNTAX);
     const operation = readOperation(call, index, name, overflow);
     if (operation === undefined) return undefined;
     operations.push(operation);
@@ -229,10 +225,7 @@ function readType(call: Call, index: number): IntegerType | undefined {
   const isSigned = u8[ptr] === "i".charCodeAt(0);
   const isType = length > 0 && (isSigned || u8[ptr] === "u".charCodeAt(0));
   const bits = isType ? shortIntegerAt(u8, ptr + 1, length - 1) ?? 0 : 0;
-  if (bits < 1 || bits > (isSigned ? 64 : 63)) {
-    call.reply.error(BAD_TYPE);
-    return undefined;
-  }
+  if (bits < 1 || bits > (isSigned ? 64 : 63)) return call.refuse(BAD_TYPE);
   return { isSigned, bits };
 }
 

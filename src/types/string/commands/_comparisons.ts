@@ -27,8 +27,7 @@ export function compareString(
     return (isEqual !== 0) === ((bits & IFEQ) !== 0);
   }
   if (call.argLength(index) !== DIGEST_DIGITS) {
-    call.reply.error("ERR must be exactly 16 hexadecimal characters");
-    return undefined;
+    return call.refuse("ERR must be exactly 16 hexadecimal characters");
   }
   const isEqual = call.argIs(index, digestOf(call, entry));
   return isEqual === ((bits & IFDEQ) !== 0);

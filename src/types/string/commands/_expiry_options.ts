@@ -113,8 +113,7 @@ function readOptions(
       option === undefined || (bits & option.excludes) !== 0 ||
       hasArgument && index + 1 === call.argc
     ) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
     bits |= option.bit;
     if (!hasArgument) continue;
@@ -155,8 +154,7 @@ export function readExpiry(
   let whenMs = (bits & (EX | EXAT)) !== 0 ? value * 1000n : value;
   if ((bits & (EX | PX)) !== 0) whenMs += bigNowMs(call);
   if (value <= 0n || whenMs > I64_MAX) {
-    call.reply.error(errors.invalidExpire(call.entry.fullName));
-    return undefined;
+    return call.refuse(errors.invalidExpire(call.entry.fullName));
   }
   return whenMs;
 }

@@ -70,8 +70,7 @@ export function readIncrexOptions(call: Call): IncrexOptions | undefined {
     if (
       word === undefined || options[word.subject] !== 0 || index === call.argc
     ) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
     options[word.subject] = index;
     if (name === "byfloat") options.isFloat = true;
@@ -79,8 +78,7 @@ export function readIncrexOptions(call: Call): IncrexOptions | undefined {
     options.conditionBits |= word.condition ?? 0;
   }
   if (options.onlyIfNone !== 0 && options.expiryBits === PERSIST) {
-    call.reply.error(errors.SYNTAX);
-    return undefined;
+    return call.refuse(errors.SYNTAX);
   }
   return options;
 }

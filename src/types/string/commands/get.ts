@@ -40,7 +40,7 @@ export const get: CommandSpec = {
   acl: ["string"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
-  handler: getHandler,
+  handler: (call) => replyString(call, call.lookupRead(1)),
 };
 
 /** `GETDEL` */
@@ -102,10 +102,6 @@ export const getset: CommandSpec = {
   arguments: [key("key"), string("value")],
   handler: getsetHandler,
 };
-
-function getHandler(call: Call): void {
-  replyString(call, call.lookupRead(1));
-}
 
 function getdelHandler(call: Call): void {
   const { x } = call;

@@ -135,16 +135,14 @@ function readStep<N>(
   const increment = read(options.increment, numbers.one, "Increment");
   if (increment === null) return undefined;
   if (!numbers.isInRange(increment)) {
-    call.reply.error("ERR BYFLOAT increment cannot be Infinity");
-    return undefined;
+    return call.refuse("ERR BYFLOAT increment cannot be Infinity");
   }
   const lower = read(options.lower, numbers.least, "LBOUND");
   if (lower === null) return undefined;
   const upper = read(options.upper, numbers.greatest, "UBOUND");
   if (upper === null) return undefined;
   if (numbers.isLess(upper, lower)) {
-    call.reply.error("ERR LBOUND can't be greater than UBOUND");
-    return undefined;
+    return call.refuse("ERR LBOUND can't be greater than UBOUND");
   }
   return { increment, lower, upper };
 }
@@ -156,8 +154,7 @@ function readWhen(
 ): bigint | undefined {
   if (expiryBits === 0) {
     if (onlyIfNone === 0) return KEEP_EXPIRY;
-    call.reply.error("ERR ENX flag requires an expiration");
-    return undefined;
+    return call.refuse("ERR ENX flag requires an expiration");
   }
   if (expiryBits === PERSIST) return NO_EXPIRY;
   return readExpiry(call, expiry, expiryBits);
@@ -173,8 +170,7 @@ function readCounter<N>(
   const value = numbers.in(call, entry);
   if (value !== null && numbers.isInRange(value)) return value;
   const reason = value === null ? numbers.isNone : "cannot be Infinity";
-  call.reply.error(`ERR value ${reason}`);
-  return undefined;
+  return call.refuse(`ERR value ${reason}`);
 }
 
 function add<N>(

@@ -115,16 +115,12 @@ function readOptions(call: Call): LcsOptions | undefined {
       const value = call.needInteger(++index);
       if (value === undefined) return undefined;
       rangeBytesMin = Math.min(Math.max(0, Number(value)), 0xffffffff);
-    } else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    } else return call.refuse(errors.SYNTAX);
   }
   if (isLength && isIndex) {
-    call.reply.error(
+    return call.refuse(
       "ERR If you want both the length and indexes, please just use IDX.",
     );
-    return undefined;
   }
   return { isLength, isIndex, withLengths, rangeBytesMin };
 }

@@ -11,6 +11,5 @@ export function isSeries({ x }: Call, entry: number): boolean {
 /** The result of a lookup if it is a series; otherwise undefined, after an error reply. */
 export function needSeries(call: Call, entry: number): number | undefined {
   if (isSeries(call, entry)) return entry;
-  call.reply.error(entry === 0 ? NO_KEY : WRONG_TYPE);
-  return undefined;
+  return call.refuse(entry === 0 ? NO_KEY : WRONG_TYPE);
 }

@@ -13,8 +13,7 @@ export function readVector(call: Call, index: number): number | undefined {
   const length = call.x.vectorParse(index);
   if (length < 0) throw new OutOfMemory();
   if (length > 0) return index + length;
-  call.reply.error(INVALID_VECTOR);
-  return undefined;
+  return call.refuse(INVALID_VECTOR);
 }
 
 /**

@@ -141,8 +141,7 @@ function readOptions(call: Call, first: number): AddOptions | undefined {
     } else if (word === "setattr" && hasValue) options.attributes = ++i;
     // CAS has Redis look for neighbours in a thread; here a command does all at once.
     else if (word !== "cas") {
-      call.reply.error("ERR invalid option after element");
-      return undefined;
+      return call.refuse("ERR invalid option after element");
     }
   }
   return options;

@@ -101,8 +101,7 @@ function readQuery(call: Call, entry: number): number | undefined {
     const found = x.vectorOfElement(entry, 3);
     if (found < 0) throw new OutOfMemory();
     if (found > 0) return 4;
-    call.reply.error("ERR element not found in set");
-    return undefined;
+    return call.refuse("ERR element not found in set");
   }
   const next = readVector(call, 2);
   if (next === undefined) return undefined;
@@ -130,8 +129,7 @@ function readOptions(call: Call, first: number): SearchOptions | undefined {
         ? "ERR syntax error in VSIM command"
         : read(call, ++i, options);
       if (problem === undefined) continue;
-      call.reply.error(problem);
-      return undefined;
+      return call.refuse(problem);
     }
   }
   return options;

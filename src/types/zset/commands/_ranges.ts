@@ -74,8 +74,7 @@ function readScores(
 }
 
 function refuseScores(call: Call): undefined {
-  call.reply.error("ERR min or max is not a float");
-  return undefined;
+  return call.refuse("ERR min or max is not a float");
 }
 
 /** A range by member, as `readRanks`. */
@@ -89,8 +88,7 @@ function readMembers(
     !x.lexParse(x.argPtr(minIndex), x.argLength(minIndex)) ||
     !x.lexParse(x.argPtr(maxIndex), x.argLength(maxIndex))
   ) {
-    call.reply.error("ERR min or max not valid string range item");
-    return undefined;
+    return call.refuse("ERR min or max not valid string range item");
   }
   return {
     kind: "lex",

@@ -25,7 +25,6 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { refuseSyntax } from "../../_arguments.ts";
 
 /** An option of the reply alone. */
 const CH = 32;
@@ -104,7 +103,7 @@ function optionAt(call: Call, index: number): number {
 function checkOptions(call: Call, options: number, first: number): boolean {
   const count = call.argc - first;
   const has = (bits: number) => (options & bits) === bits;
-  if (count === 0 || count % 2 !== 0) refuseSyntax(call);
+  if (count === 0 || count % 2 !== 0) call.refuse(errors.SYNTAX);
   else if (has(ZSET_NX | ZSET_XX)) {
     call.reply.error(
       "ERR XX and NX options at the same time are not compatible",

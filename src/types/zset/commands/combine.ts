@@ -23,7 +23,7 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
-import { countedKeys, refuseSyntax } from "../../_arguments.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { storedNothing, storedSome } from "./_store.ts";
 
 /** In the order in which the core numbers them. */
@@ -212,12 +212,11 @@ function readKeyCount(call: Call, index: number): number | undefined {
   const count = needRounded(call, index);
   if (count === undefined) return undefined;
   if (count < 1) {
-    call.reply.error(
+    return call.refuse(
       `ERR at least 1 input key is needed for '${call.entry.fullName}' command`,
     );
-    return undefined;
   }
-  if (count > call.argc - index - 1) return refuseSyntax(call);
+  if (count > call.argc - index - 1) return call.refuse(errors.SYNTAX);
   return count;
 }
 
@@ -231,8 +230,7 @@ function readInputs(
   for (let i = first; i < first + count; i++) {
     const entry = call.lookupRead(i);
     if (entry !== 0 && !call.x.inputAccepts(entry)) {
-      call.reply.error(errors.WRONG_TYPE);
-      return undefined;
+      return call.refuse(errors.WRONG_TYPE);
     }
     entries.push(entry);
   }
@@ -249,8 +247,7 @@ function readWeights(
   for (let i = first; i < first + count; i++) {
     const weight = call.argDouble(i);
     if (weight === undefined) {
-      call.reply.error("ERR weight value is not a float");
-      return undefined;
+      return call.refuse("ERR weight value is not a float");
     }
     weights.push(weight);
   }
@@ -278,7 +275,7 @@ function readOptions(
       i += 1 + count;
     } else if (mayWeigh && left >= 2 && call.argIs(i, "aggregate")) {
       options.aggregate = AGGREGATES.indexOf(call.argWord(i + 1));
-      if (options.aggregate < 0) return refuseSyntax(call);
+      if (options.aggregate < 0) return call.refuse(errors.SYNTAX);
       i += 2;
     } else if (!form.isStore && !form.isCard && call.argIs(i, "withscores")) {
       options.withScores = true;
@@ -293,7 +290,7 @@ function readOptions(
       if (limit === undefined) return undefined;
       options.limit = limit;
       i += 2;
-    } else return refuseSyntax(call);
+    } else return call.refuse(errors.SYNTAX);
   }
   return options;
 }

@@ -5,6 +5,7 @@ import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { readTimeout } from "../../../framework/timeout.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -26,7 +27,6 @@ import {
   spanOf,
 } from "./_ranges.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
-import { refuseSyntax } from "../../_arguments.ts";
 import { readCountOption, waitToMove } from "../../_pops.ts";
 
 const KEYS = [keyAt(1, "RW", "access", "delete"), keyAt(2, "RW", "update")];
@@ -125,7 +125,7 @@ interface Selection {
 function readCount(call: Call, index: number): number | undefined {
   if (call.argc === index) return Infinity;
   if (call.argc !== index + 2 || !call.argIs(index, "count")) {
-    return refuseSyntax(call);
+    return call.refuse(errors.SYNTAX);
   }
   return readCountOption(call, index + 1);
 }
@@ -133,7 +133,7 @@ function readCount(call: Call, index: number): number | undefined {
 /** Reads MIN or MAX, and the count from an argument on, which is 1 if there is none. */
 function readEnd(call: Call, countIndex: number): Selection | undefined {
   const isMax = call.argIs(3, "max");
-  if (!isMax && !call.argIs(3, "min")) return refuseSyntax(call);
+  if (!isMax && !call.argIs(3, "min")) return call.refuse(errors.SYNTAX);
   const count = readCount(call, countIndex);
   if (count === undefined) return undefined;
   return { isMax, range: undefined, count: count === Infinity ? 1 : count };
@@ -146,7 +146,7 @@ function zmoveHandler(call: Call): void {
     return;
   }
   if (call.argc < 6) {
-    refuseSyntax(call);
+    call.refuse(errors.SYNTAX);
     return;
   }
   const range = readRange(call, "score", 4, 5);
@@ -275,11 +275,11 @@ function readMembers(call: Call): Members | undefined {
       : 0;
     const isMembers = first === 0 && call.argIs(i, "members");
     if ((condition & bit) !== 0 || bit === 0 && !isMembers) {
-      return refuseSyntax(call);
+      return call.refuse(errors.SYNTAX);
     }
     condition |= bit;
     if (!isMembers) continue;
-    if (i + 1 === call.argc) return refuseSyntax(call);
+    if (i + 1 === call.argc) return call.refuse(errors.SYNTAX);
     const given = call.needIntegerIn(
       i + 1,
       1,
@@ -289,19 +289,17 @@ function readMembers(call: Call): Members | undefined {
     if (given === undefined) return undefined;
     [first, count] = [i + 2, given];
     if (first + count > call.argc) {
-      call.reply.error(
+      return call.refuse(
         "ERR The `num-members` parameter must match the number of arguments",
       );
-      return undefined;
     }
     i += 1 + count;
   }
-  if (first === 0) return refuseSyntax(call);
+  if (first === 0) return call.refuse(errors.SYNTAX);
   if (condition === (ZSET_NX | ZSET_XX)) {
-    call.reply.error(
+    return call.refuse(
       "ERR XX and NX options at the same time are not compatible",
     );
-    return undefined;
   }
   return { first, count, condition };
 }

@@ -10,6 +10,7 @@ import {
 } from "../../../core/mod.ts";
 import { readTimeout } from "../../../framework/timeout.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   double,
@@ -24,7 +25,7 @@ import {
 } from "../../../framework/spec.ts";
 import { readCount } from "./_ranges.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
-import { countedKeys, refuseSyntax } from "../../_arguments.ts";
+import { countedKeys } from "../../_arguments.ts";
 import { type MultiPop, readMultiPop, waitToPop } from "../../_pops.ts";
 
 /** `BZMPOP` */
@@ -154,7 +155,7 @@ function bzmpopHandler(call: Call): void {
 /** ZPOPMIN and ZPOPMAX. */
 function popOne(call: Call, isMax: boolean): void {
   if (call.argc > 3) {
-    refuseSyntax(call);
+    call.refuse(errors.SYNTAX);
     return;
   }
   const hasCount = call.argc === 3;

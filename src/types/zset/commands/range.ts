@@ -3,6 +3,7 @@
 import { RANGE_REVERSE, RANGE_SCORES, TYPE_ZSET } from "../../../core/mod.ts";
 import { needRounded } from "../../../framework/integers.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -15,7 +16,6 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { refuseSyntax } from "../../_arguments.ts";
 import {
   limited,
   type Range,
@@ -237,7 +237,7 @@ function readOptions(
       options.kind = "lex";
     } else if (options.kind === undefined && call.argIs(i, "byscore")) {
       options.kind = "score";
-    } else return refuseSyntax(call);
+    } else return call.refuse(errors.SYNTAX);
   }
   return options;
 }

@@ -1,6 +1,7 @@
 /** Reading sorted sets: their size, and single members. */
 
 import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { wrongArity } from "../../../framework/errors.ts";
 import {
   type CommandSpec,
@@ -14,7 +15,6 @@ import {
 } from "../../../framework/spec.ts";
 import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
-import { refuseSyntax } from "../../_arguments.ts";
 
 /** `ZCARD` */
 export const zcard: CommandSpec = {
@@ -164,7 +164,7 @@ function replyRank(call: Call, isReverse: boolean): void {
   }
   const withScore = call.argc === 4;
   if (withScore && !call.argIs(3, "withscore")) {
-    refuseSyntax(call);
+    call.refuse(errors.SYNTAX);
     return;
   }
   const entry = call.lookupReadOf(1, TYPE_ZSET);

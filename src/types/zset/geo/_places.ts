@@ -80,10 +80,9 @@ export function readPlace(call: Call, index: number): Place | undefined {
   const y = readNumber(call, index + 1, errors.NOT_A_FLOAT);
   if (y === undefined) return undefined;
   if (call.x.geoIsValid(x, y)) return { x, y };
-  call.reply.error(
+  return call.refuse(
     `ERR invalid longitude,latitude pair ${fixed(x, 6)},${fixed(y, 6)}`,
   );
-  return undefined;
 }
 
 /** Metres a unit; replies and returns undefined if there is no such unit. */
@@ -91,8 +90,7 @@ export function readUnit(call: Call, index: number): number | undefined {
   for (const { word, metres } of UNITS) {
     if (call.argIs(index, word)) return metres;
   }
-  call.reply.error("ERR unsupported unit provided. please use M, KM, FT, MI");
-  return undefined;
+  return call.refuse("ERR unsupported unit provided. please use M, KM, FT, MI");
 }
 
 /** The place of a member, undefined if it is not there. */

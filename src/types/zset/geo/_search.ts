@@ -14,7 +14,6 @@ import {
   readUnit,
 } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
-import { refuse } from "../../_arguments.ts";
 
 /** How a command gives what it searches. */
 export interface SearchForm {
@@ -140,7 +139,7 @@ function readOption(
   if (behind >= 1 && call.argIs(i, "count")) {
     const count = needRounded(call, i + 1);
     if (count === undefined) return undefined;
-    if (count <= 0) return refuse(call, "ERR COUNT must be > 0");
+    if (count <= 0) return call.refuse("ERR COUNT must be > 0");
     options.count = count;
     return 2;
   }
@@ -157,7 +156,7 @@ function readOption(
     return 1;
   }
   if (form.from === "options") return readShape(call, entry, i, options);
-  return refuse(call, errors.SYNTAX);
+  return call.refuse(errors.SYNTAX);
 }
 
 /** Reads FROMMEMBER, FROMLONLAT, BYRADIUS, BYBOX or BYPOLYGON, as `readOption`. */
@@ -172,7 +171,7 @@ function readShape(
     return readPolygon(call, i + 1, options);
   }
   // A polygon has a centre of its own.
-  if (options.polygon !== undefined) return refuse(call, errors.SYNTAX);
+  if (options.polygon !== undefined) return call.refuse(errors.SYNTAX);
   if (
     behind >= 1 && options.from !== "place" && call.argIs(i, "frommember")
   ) {
@@ -193,7 +192,7 @@ function readShape(
   if (behind >= 3 && options.radius === undefined && call.argIs(i, "bybox")) {
     return readBox(call, i + 1, options) ? 4 : undefined;
   }
-  return refuse(call, errors.SYNTAX);
+  return call.refuse(errors.SYNTAX);
 }
 
 /** The centre is where a member is; false after an error. */
@@ -204,7 +203,7 @@ function readMember(
   options: SearchOptions,
 ): boolean {
   options.centre = placeOf(call, entry, index);
-  if (options.centre === undefined) refuse(call, NO_MEMBER);
+  if (options.centre === undefined) call.refuse(NO_MEMBER);
   return options.centre !== undefined;
 }
 
@@ -217,7 +216,7 @@ function readRadius(
   const radius = readNumber(call, index, "ERR need numeric radius");
   if (radius === undefined) return false;
   if (radius < 0) {
-    refuse(call, "ERR radius cannot be negative");
+    call.refuse("ERR radius cannot be negative");
     return false;
   }
   options.radius = radius;
@@ -231,7 +230,7 @@ function readBox(call: Call, index: number, options: SearchOptions): boolean {
   const height = readNumber(call, index + 1, "ERR need numeric height");
   if (height === undefined) return false;
   if (width < 0 || height < 0) {
-    refuse(call, "ERR height or width cannot be negative");
+    call.refuse("ERR height or width cannot be negative");
     return false;
   }
   options.box = [width, height];
@@ -245,7 +244,7 @@ function readPolygon(
   options: SearchOptions,
 ): number | undefined {
   const { box, from, radius } = options;
-  if ((from ?? radius ?? box) !== undefined) return refuse(call, errors.SYNTAX);
+  if ((from ?? radius ?? box) !== undefined) return call.refuse(errors.SYNTAX);
   const count = call.needIntegerIn(
     index,
     -(2 ** 31),
@@ -254,10 +253,7 @@ function readPolygon(
   );
   if (count === undefined) return undefined;
   if (count < 3 || count * 2 >= call.argc - index) {
-    return refuse(
-      call,
-      "ERR GEOSEARCH BYPOLYGON must have at least 3 vertices",
-    );
+    return call.refuse("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
   }
   const polygon: Place[] = [];
   for (let i = 0; i < count; i++) {
@@ -292,8 +288,7 @@ function checkOptions(
     const what = form.destination === undefined
       ? "STORE option in GEORADIUS"
       : "GEOSEARCHSTORE";
-    refuse(
-      call,
+    call.refuse(
       `ERR ${what} is not compatible with WITHDIST, WITHHASH and WITHCOORD options`,
     );
     return false;
@@ -305,12 +300,12 @@ function checkOptions(
       ? "BYRADIUS and BYBOX can be specified for"
       : undefined;
     if (missing !== undefined) {
-      refuse(call, `ERR exactly one of ${missing} ${call.argText(0)}`);
+      call.refuse(`ERR exactly one of ${missing} ${call.argText(0)}`);
       return false;
     }
   }
   if (options.isAny && options.count === 0) {
-    refuse(call, "ERR the ANY argument requires COUNT argument");
+    call.refuse("ERR the ANY argument requires COUNT argument");
     return false;
   }
   return true;
