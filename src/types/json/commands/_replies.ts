@@ -4,6 +4,7 @@ import {
   CLOSE_BRACKET,
   COMPACT,
   forReadingWhole,
+  isLegacyPath,
   type JsonFormat,
   type JsonNumber,
   JsonObject,
@@ -19,6 +20,8 @@ import {
 import { fromText } from "../../../base/byte_string.ts";
 import { JSON_REPLY_BYTES_MAX as REPLY_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
+import { pathText, readDocument, valuesAt } from "./_documents.ts";
+import { JsonError, NO_KEY } from "./_errors.ts";
 
 /** Whether the client, or the script that calls, speaks RESP3. */
 export function isResp3(call: Call): boolean {
@@ -113,6 +116,46 @@ export function replyEach<T>(
     if (value === null) call.reply.null();
     else reply(value);
   }
+}
+
+/** The errors in which the commands that describe one type of value differ. */
+interface MatchErrors {
+  /** For a missing key, unless the path is a legacy one. */
+  readonly noKey?: string;
+  /** For a legacy path without a match; without this the reply is null. */
+  readonly noPath?: string;
+  /** For a legacy path to another type. */
+  wrongType(): JsonError;
+}
+
+/** Replies about each match of argument 2, with null for other types. A legacy path has only its first. */
+export function replyMatches<V extends JsonValue>(
+  call: Call,
+  accepts: (value: JsonValue) => value is V,
+  reply: (value: V) => void,
+  { noKey = NO_KEY, noPath, wrongType }: MatchErrors,
+): void {
+  const document = readDocument(call, 1);
+  const isLegacy = isLegacyPath(pathText(call, 2));
+  if (document === undefined) {
+    if (isLegacy) return call.reply.null();
+    throw new JsonError(noKey);
+  }
+  const values = valuesAt(call, document, 2);
+  if (!isLegacy) {
+    return replyEach(
+      call,
+      values.map((one) => accepts(one) ? one : null),
+      reply,
+    );
+  }
+  if (values.length === 0) {
+    if (noPath === undefined) return call.reply.null();
+    throw new JsonError(noPath);
+  }
+  const [first] = values;
+  if (!accepts(first)) throw wrongType();
+  reply(first);
 }
 
 /** The keys of an object. */

@@ -24,14 +24,13 @@ import {
 import { pathText, readDocument, valueAt, valuesAt } from "./_documents.ts";
 import {
   JsonError,
-  NO_KEY,
   NO_PATH,
   noPathOr,
   NOT_AN_INTEGER,
   replying,
   wrongValueType,
 } from "./_errors.ts";
-import { replyEach, replyKeys } from "./_replies.ts";
+import { replyEach, replyKeys, replyMatches } from "./_replies.ts";
 
 const READ_KEY = keyAt(1, "RO", "access");
 const O1 = "O(1) per match, plus the path search";
@@ -98,25 +97,15 @@ export const jsonObjlen: CommandSpec = {
 };
 
 function arrlenHandler(call: Call): void {
-  const { reply } = call;
-  const document = readDocument(call, 1);
-  const text = pathText(call, 2);
-  const isLegacy = isLegacyPath(text);
-  if (document === undefined) {
-    if (isLegacy) return reply.null();
-    throw new JsonError(NO_KEY);
-  }
-  const values = valuesAt(call, document, 2);
-  if (!isLegacy) {
-    const lengths = values.map((each) =>
-      Array.isArray(each) ? each.length : null
-    );
-    return replyEach(call, lengths, (length) => reply.integer(length));
-  }
-  if (values.length === 0) throw new JsonError(NO_PATH);
-  const [first] = values;
-  if (!Array.isArray(first)) throw noPathOr("not an array");
-  reply.integer(first.length);
+  replyMatches(
+    call,
+    Array.isArray,
+    ({ length }) => call.reply.integer(length),
+    {
+      noPath: NO_PATH,
+      wrongType: () => noPathOr("not an array"),
+    },
+  );
 }
 
 /** Where JSON.ARRINDEX looks; `stop` 0 is the end. */
@@ -182,49 +171,19 @@ function arrindexHandler(call: Call): void {
   reply.integer(index);
 }
 
+function isObject(value: JsonValue): value is JsonObject {
+  return value instanceof JsonObject;
+}
+
 function objkeysHandler(call: Call): void {
-  const document = readDocument(call, 1);
-  const text = pathText(call, 2);
-  const isLegacy = isLegacyPath(text);
-  if (document === undefined) {
-    if (isLegacy) return call.reply.null();
-    throw new JsonError(NO_KEY);
-  }
-  const values = valuesAt(call, document, 2);
-  if (!isLegacy) {
-    const objects = values.map((each) =>
-      each instanceof JsonObject ? each : null
-    );
-    return replyEach(call, objects, (object) => replyKeys(call, object));
-  }
-  if (values.length === 0) return call.reply.null();
-  const [first] = values;
-  if (!(first instanceof JsonObject)) {
-    throw noPathOr("not an object");
-  }
-  replyKeys(call, first);
+  replyMatches(call, isObject, (object) => replyKeys(call, object), {
+    wrongType: () => noPathOr("not an object"),
+  });
 }
 
 function objlenHandler(call: Call): void {
-  const { reply } = call;
-  const document = readDocument(call, 1);
-  const text = pathText(call, 2);
-  const isLegacy = isLegacyPath(text);
-  if (document === undefined) {
-    if (isLegacy) return reply.null();
-    throw noPathOr("not an object");
-  }
-  const values = valuesAt(call, document, 2);
-  if (!isLegacy) {
-    const sizes = values.map((each) =>
-      each instanceof JsonObject ? each.size : null
-    );
-    return replyEach(call, sizes, (size) => reply.integer(size));
-  }
-  if (values.length === 0) return reply.null();
-  const [first] = values;
-  if (!(first instanceof JsonObject)) {
-    throw wrongValueType("object");
-  }
-  reply.integer(first.size);
+  replyMatches(call, isObject, ({ size }) => call.reply.integer(size), {
+    noKey: `${NO_PATH} or not an object`,
+    wrongType: () => wrongValueType("object"),
+  });
 }

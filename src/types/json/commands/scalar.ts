@@ -3,7 +3,6 @@
 import {
   CHARACTERS_A_STEP,
   compilePath,
-  isLegacyPath,
   type JsonValue,
   QUOTE,
   type Span,
@@ -27,15 +26,8 @@ import {
   readDocument,
   valueAt,
 } from "./_documents.ts";
-import {
-  JsonError,
-  NO_KEY,
-  NO_PATH,
-  noPathOr,
-  replying,
-  wrongValueType,
-} from "./_errors.ts";
-import { isResp3, replyEach } from "./_replies.ts";
+import { NO_PATH, noPathOr, replying, wrongValueType } from "./_errors.ts";
+import { isResp3, replyEach, replyMatches } from "./_replies.ts";
 
 const O1 = "O(1) per match, or a string's length, plus the path search";
 
@@ -176,24 +168,13 @@ function strappendHandler(call: Call): void {
 }
 
 function strlenHandler(call: Call): void {
-  const { reply } = call;
-  const document = readDocument(call, 1);
-  const isLegacy = isLegacyPath(pathText(call, 2));
-  if (document === undefined) {
-    if (isLegacy) return reply.null();
-    throw new JsonError(NO_KEY);
-  }
-  const path = pathAt(call, 2);
-  const values = path.values(document.root, call.services.json.work);
-  if (!isLegacy) {
-    return replyEach(
-      call,
-      values.map((value) => isString(value) ? lengthOf(call, value) : null),
-      (length) => reply.integer(length),
-    );
-  }
-  if (values.length === 0) throw new JsonError(NO_PATH);
-  const [first] = values;
-  if (!isString(first)) throw wrongValueType("string");
-  reply.integer(utf8Length(first));
+  replyMatches(
+    call,
+    isString,
+    (text) => call.reply.integer(lengthOf(call, text)),
+    {
+      noPath: NO_PATH,
+      wrongType: () => wrongValueType("string"),
+    },
+  );
 }
