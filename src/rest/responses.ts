@@ -3,6 +3,7 @@
  * long reply stays in the core, where it is accounted and shared like that of any client.
  */
 
+import { isUtf8 } from "../base/byte_string.ts";
 import { CR, LF, LINE_END_BYTES } from "../base/resp/encoder.ts";
 import { elementsOf, isError, ReplyScanner } from "../base/resp/replies.ts";
 import {
@@ -66,13 +67,7 @@ function pieceEnd(
 }
 
 /** Whether all strings of a reply are UTF-8. What RESP puts between them is ASCII. */
-export function isText(reply: Uint8Array): boolean {
-  for (let at = 0, end = 0; at < reply.length; at = end) {
-    end = pieceEnd(reply, at, reply.length, true);
-    if (textAt(reply, at, end) === undefined) return false;
-  }
-  return true;
-}
+export const isText: (reply: Uint8Array) => boolean = isUtf8;
 
 /** The contents of the string whose RESP is at `start` to `end`. */
 function* stringPieces(

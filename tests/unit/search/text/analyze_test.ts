@@ -5,7 +5,6 @@ import { fromText, toText } from "../../../../src/base/byte_string.ts";
 import type { Field, Schema } from "../../../../src/search/model/schema.ts";
 import { analyze } from "../../../../src/search/text/mod.ts";
 import type { FieldValue } from "../../../../src/types/fields.ts";
-import { fromFloat16 } from "../../../../src/json/float_formats.ts";
 import { schemaOf } from "./_schema.ts";
 
 const JSON_INDEX = { on: "JSON" } as const;
@@ -150,7 +149,7 @@ Deno.test("JSON numbers are rounded to the nearest half-precision number", () =>
   const [{ buffer }] =
     analyzeOne(field, [numbers], JSON_INDEX).vectors[0].values;
   assert.deepEqual(
-    [...new Uint16Array(buffer)].map(fromFloat16),
+    [...new Float16Array(buffer)],
     numbers.map(Math.f16round),
   );
 });

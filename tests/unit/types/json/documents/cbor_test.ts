@@ -1,10 +1,7 @@
 import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import { writeCbor } from "../../../../../src/json/cbor.ts";
-import {
-  FLOAT_FORMATS,
-  fromFloat16,
-} from "../../../../../src/json/float_formats.ts";
+import { FLOAT_FORMATS } from "../../../../../src/json/float_formats.ts";
 import {
   JsonSyntaxError,
   JsonTooLarge,
@@ -72,7 +69,7 @@ Deno.test("a typed array that would not fit is refused", () => {
 Deno.test("rounding to half precision gives the nearest value, ties to even", () => {
   const round = FLOAT_FORMATS.get("fp16")!;
   for (let bits = 0; bits < 0x7bff; bits++) {
-    const [low, high] = [fromFloat16(bits), fromFloat16(bits + 1)];
+    const [low, high] = new Float16Array(Uint16Array.of(bits, bits + 1).buffer);
     assert.equal(round(low + (high - low) / 4), low);
     assert.equal(round(-(low + high) / 2), bits % 2 === 0 ? -low : -high);
   }
