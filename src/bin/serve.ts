@@ -272,10 +272,9 @@ async function openPorts(
     abort(platform);
   }
   listeners.follow();
-  const metrics = new MetricsPort(server, platform.http);
-  if (!await metrics.open()) abort(platform);
-  metrics.follow();
-  lifecycle.onExit(metrics);
+  const { port } = new MetricsPort(server, platform.http);
+  if (!await port.require("metrics")) abort(platform);
+  lifecycle.onExit(port);
   return listeners;
 }
 

@@ -62,6 +62,18 @@ export class HttpPort {
     }
   }
 
+  /** `open` and `follow` for a port without which the server must not start. False if it cannot listen, and the log says why. */
+  async require(title: string): Promise<boolean> {
+    const problem = await this.open();
+    if (problem === undefined) this.follow();
+    else {
+      this.#parts.log.warning(
+        `Failed listening on port ${this.#configured().port} (${title}), aborting: ${problem}`,
+      );
+    }
+    return problem === undefined;
+  }
+
   /** Goes where the options say whenever they change; `CONFIG SET` fails if it cannot. */
   follow(): void {
     const { config, log, name, tls } = this.#parts;

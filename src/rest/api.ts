@@ -32,7 +32,7 @@ import {
   type ReplyView,
   textOf,
 } from "./responses.ts";
-import { Session, type Take } from "./session.ts";
+import { Session, type SessionHost, type Take } from "./session.ts";
 
 const METHODS = ["GET", "POST", "PUT", "HEAD"];
 /** Either identifies Upstash's client. */
@@ -71,14 +71,19 @@ function formatOf(exchange: HttpExchange): Format {
   );
 }
 
+/** What the API needs of the server. */
+type RestHost =
+  & SessionHost
+  & Pick<Server, "config" | "heapRoom" | "table" | "transient">;
+
 export class RestApi {
-  readonly #server: Server;
+  readonly #server: RestHost;
   readonly #sessions = new WeakMap<HttpConnection, Session>();
   /** For bodies that are arriving, and for the commands that are made of them. */
   readonly #readingRoom: BodyRoom;
   readonly #runningRoom: BodyRoom;
 
-  constructor(server: Server) {
+  constructor(server: RestHost) {
     this.#server = server;
     this.#readingRoom = new BodyRoom(server.transient, 1 / 2);
     this.#runningRoom = new BodyRoom(server.transient, 1);

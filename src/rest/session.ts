@@ -1,7 +1,11 @@
 /** The client of the server that stands for one HTTP connection. */
 
 import type { HttpConnection } from "../base/interfaces.ts";
-import { type Commands, LocalClient } from "../server/clients/local_client.ts";
+import {
+  type Commands,
+  LocalClient,
+  type LocalHost,
+} from "../server/clients/local_client.ts";
 import type { Server } from "../server/server.ts";
 import { Refusal, tokenRefusal } from "./requests.ts";
 import { type ReplyView, textOf } from "./responses.ts";
@@ -9,18 +13,21 @@ import { type ReplyView, textOf } from "./responses.ts";
 /** Takes a reply, which is valid during the call, or through `Session.hold`. No more come until a result resolves. */
 export type Take = (reply: Uint8Array) => Promise<void> | void;
 
+/** What a session needs of the server. */
+export type SessionHost = LocalHost & Pick<Server, "access" | "core" | "turns">;
+
 export class Session {
   readonly token: string;
   /** Called when the server has closed the client while no request was waiting. */
   onLost: () => void = () => {};
-  readonly #server: Server;
+  readonly #server: SessionHost;
   readonly #local: LocalClient;
   /** The users for which the token was checked. */
   #accessVersion: number | undefined = undefined;
   /** Rejects the request that is waiting, if one is. */
   #reject: ((error: unknown) => void) | undefined = undefined;
 
-  constructor(server: Server, { peer }: HttpConnection, token: string) {
+  constructor(server: SessionHost, { peer }: HttpConnection, token: string) {
     this.token = token;
     this.#server = server;
     this.#local = new LocalClient(server, false, peer);

@@ -12,17 +12,9 @@ import type { Server, Subsystem } from "../server/server.ts";
 export const REST: Subsystem = {
   commands: [],
   async listen(server, platform): Promise<boolean> {
-    const { config, lifecycle, log } = server;
     const port = restPortOf(server, platform);
-    const problem = await port.open();
-    if (problem !== undefined) {
-      log.clients.warning(
-        `Failed listening on port ${config.values.restPort} (REST), aborting: ${problem}`,
-      );
-      return false;
-    }
-    port.follow();
-    lifecycle.onExit(port);
+    if (!await port.require("REST")) return false;
+    server.lifecycle.onExit(port);
     return true;
   },
 };

@@ -4,7 +4,7 @@
  * without one GET tells what `hotkeys-top-k` asks for, as in Valkey 9.2.
  */
 
-import type { SlotRange } from "../../base/slot_ranges.ts";
+import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
 import type {
   HotKeyOptions,
   HotKeySession,
@@ -109,7 +109,6 @@ export const hotkeys: CommandSpec = {
   ],
 };
 
-const SLOT_COUNT = 16384;
 const ALL_SLOTS = [{ first: 0, last: SLOT_COUNT - 1 }];
 const COUNT_DEFAULT = 10;
 const COUNT_MAX = 64;

@@ -172,6 +172,11 @@ export function infoFields(
   return fields;
 }
 
+/** The parts of a field such as `keys=1,expires=0`, by name. */
+export function pairsOf(value: string): Record<string, string> {
+  return Object.fromEntries(value.split(",").map((pair) => pair.split("=")));
+}
+
 function infoHandler(call: Call): void {
   const wanted: string[] = [];
   for (let i = 1; i < call.argc; i++) wanted.push(lowerCase(call.argText(i)));

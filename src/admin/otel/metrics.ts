@@ -9,7 +9,7 @@ import type {
   Meter,
   Observable,
 } from "@opentelemetry/api";
-import { infoFields } from "../commands/info.ts";
+import { infoFields, pairsOf } from "../commands/info.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** A `counter` only grows; a `sum` goes up and down, and can be added up over servers. */
@@ -106,28 +106,21 @@ export function observeMetrics(meter: Meter, services: Services): void {
         /^(cmdstat_|latency_percentiles_usec_|db(?=\d+$))(.+)$/
           .exec(field) ?? [];
       if (kind === undefined) continue;
-      const parts = partsOf(text);
+      const parts = pairsOf(text);
       if (kind === "cmdstat_") {
-        tell(calls, parts.get("calls"), { cmd: name });
-        tell(microseconds, parts.get("usec"), { cmd: name });
+        tell(calls, parts.calls, { cmd: name });
+        tell(microseconds, parts.usec, { cmd: name });
       } else if (kind === "db") {
         for (const [part, observable] of Object.entries(databases)) {
-          tell(observable, parts.get(part), { db: name });
+          tell(observable, parts[part], { db: name });
         }
       } else {
         for (const percentile of PERCENTILES) {
           const attributes = { cmd: name, percentile };
-          tell(latency, parts.get(percentile), attributes, 1e-6);
+          tell(latency, parts[percentile], attributes, 1e-6);
         }
       }
     }
   };
   meter.addBatchObservableCallback(observe, observables);
-}
-
-/** `calls=1,usec=2` */
-function partsOf(text: string): Map<string, string> {
-  return new Map(
-    text.split(",").map((part) => part.split("=", 2) as [string, string]),
-  );
 }

@@ -15,12 +15,12 @@ const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 /** Serves /metrics, /livez and /readyz. */
 export class MetricsPort {
   readonly #server: Server;
-  readonly #port: HttpPort;
+  readonly port: HttpPort;
   #scrapes = 0;
 
   constructor(server: Server, http: HttpServers) {
     this.#server = server;
-    this.#port = new HttpPort({
+    this.port = new HttpPort({
       config: server.config,
       log: server.log.server,
       http,
@@ -29,26 +29,6 @@ export class MetricsPort {
       listen: (place) =>
         http.listen(place, (request) => this.#respond(request)),
     });
-  }
-
-  /** Listens if it is configured to; false if it cannot, and the log says why. */
-  async open(): Promise<boolean> {
-    const { config, log: { server: log } } = this.#server;
-    const problem = await this.#port.open();
-    if (problem === undefined) return true;
-    log.warning(
-      `Failed listening on port ${config.values.metricsPort} (metrics), aborting: ${problem}`,
-    );
-    return false;
-  }
-
-  /** Follows changes of the options at run time. */
-  follow(): void {
-    this.#port.follow();
-  }
-
-  close(): Promise<void> {
-    return this.#port.close();
   }
 
   // --------------------------------------------------------------- requests

@@ -1,6 +1,6 @@
 /** The metrics of redis_exporter: names, labels, types and meaning are its. */
 
-import { infoFields } from "../commands/info.ts";
+import { infoFields, pairsOf } from "../commands/info.ts";
 import type { Services } from "../../framework/services.ts";
 import { addCommandMetrics } from "./command_metrics.ts";
 import { COUNTERS, GAUGES } from "./info_fields.ts";
@@ -96,11 +96,6 @@ function addInstance(
     "Unix time at which the server was started.",
     Math.floor(lifecycle.startedMs / 1000),
   );
-}
-
-/** `keys=1,expires=0` by name. */
-function pairsOf(value: string): Record<string, string> {
-  return Object.fromEntries(value.split(",").map((pair) => pair.split("=")));
 }
 
 /** INFO leaves out databases without keys; the exporter does not. */

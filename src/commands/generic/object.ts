@@ -2,7 +2,7 @@
 
 import { policyOf } from "../../keyspace/mod.ts";
 import type { Call } from "../../framework/call.ts";
-import { helpHandler } from "../../framework/help.ts";
+import { helpSpec } from "../../framework/help.ts";
 import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { ENCODING_INT } from "../../core/mod.ts";
 import { typeOfEntry } from "../../types/derived.ts";
@@ -35,18 +35,6 @@ const objectFreq: CommandSpec = {
   handler: objectFreqHandler,
 };
 
-const objectHelp: CommandSpec = {
-  name: "help",
-  summary: "Lists the subcommands.",
-  since: "6.2.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["loading", "stale"],
-  acl: ["keyspace"],
-  handler: helpHandler,
-};
-
 const objectIdletime: CommandSpec = {
   name: "idletime",
   summary: "Reports how many seconds a key has been unused.",
@@ -76,7 +64,7 @@ export const object: CommandSpec = {
   subcommands: [
     objectEncoding,
     objectFreq,
-    objectHelp,
+    helpSpec("6.2.0", "generic", { acl: ["keyspace"] }),
     objectIdletime,
     objectRefcount,
   ],

@@ -8,8 +8,8 @@ import type {
   Stream,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { hostsOf, tlsMaterial } from "./listen_targets.ts";
-import { type InternetTarget, SocketSet } from "./socket_set.ts";
+import { tlsMaterial } from "./listen_targets.ts";
+import { SocketSet } from "./socket_set.ts";
 import { TLS_RELOAD_OPTIONS, TLS_RELOAD_PROBLEM } from "./tls_files.ts";
 import type { Services } from "../../framework/services.ts";
 
@@ -70,12 +70,12 @@ export class Listeners {
       return false;
     }
     // TLS may take a moment: whoever is answered on one port may use the other.
-    await this.#whenListening();
+    await this.#open.tls.whenListening();
     if (!this.#reopen("tcp")) {
       log.clients.warning(`Failed listening on port ${port} (TCP), aborting.`);
       return false;
     }
-    await this.#whenListening();
+    await this.#open.tcp.whenListening();
     return await this.#openUnix();
   }
 
@@ -133,33 +133,10 @@ export class Listeners {
 
   /** Makes the open sockets of a kind those the configuration asks for. */
   #reopen(kind: Kind): boolean {
-    const wanted = this.#targets(kind);
-    if (wanted === undefined || !this.#open[kind].reopen(wanted)) return false;
-    this.#services.config.settle(this.#open[kind].whenListening());
-    return true;
-  }
-
-  /** Resolves when clients can connect to all; undefined if they can already. */
-  #whenListening(): Promise<void> | undefined {
-    const { tcp, tls } = this.#open;
-    const waits = [tcp, tls].flatMap((set) => set.whenListening() ?? []);
-    return waits.length === 0
-      ? undefined
-      : Promise.all(waits).then(() => undefined);
-  }
-
-  /** All sockets of a kind that should be open; undefined if TLS is not set up. */
-  #targets(kind: Kind): InternetTarget[] | undefined {
     const { values } = this.#services.config;
     const port = kind === "tcp" ? values.port : values.tlsPort;
-    if (port === 0) return [];
-    const ports = [port, directPortOf(port, values)].filter((one) => one !== 0);
-    const addresses = hostsOf(values.bind).flatMap((host) =>
-      ports.map((port) => ({ host, port, backlog: values.tcpBacklog }))
-    );
-    if (kind === "tcp") return addresses.map((one) => ({ kind, ...one }));
-    const material = tlsMaterial(this.#services);
-    return material && addresses.map((one) => ({ kind, ...one, ...material }));
+    const ports = port === 0 ? [] : [port, directPortOf(port, values)];
+    return this.#open[kind].listenOn(kind, ports);
   }
 
   // ---------------------------------------------------------- Unix socket

@@ -17,6 +17,12 @@ import type { Server } from "../server.ts";
 import type { Connection } from "./connection.ts";
 import { defer } from "../../base/defer.ts";
 
+/** What a local client needs of the server. */
+export type LocalHost = Pick<
+  Server,
+  "afterWaitingEvents" | "clients" | "lifecycle"
+>;
+
 export type Commands = readonly (readonly Part[])[];
 
 /** Commands that wait for their replies. Its methods run within the server's turn. */
@@ -57,7 +63,7 @@ export class LocalClient {
   onOutput: ((bytes: Uint8Array) => void) | undefined = undefined;
   /** Asked before output is taken. Until a result resolves, that stays in the core's memory. */
   whenRoom: () => Promise<void> | undefined = () => undefined;
-  readonly #server: Server;
+  readonly #server: LocalHost;
   readonly #requests = new Queue<Request>();
   readonly #scanner = new ReplyScanner();
   /** Commands that the server has not taken yet, and the pieces of an incomplete reply. */
@@ -75,7 +81,7 @@ export class LocalClient {
   /** A part of the block that is being sent waits for room. */
   #isHolding = false;
 
-  constructor(server: Server, isOwner: boolean, peer: Peer = LOOPBACK) {
+  constructor(server: LocalHost, isOwner: boolean, peer: Peer = LOOPBACK) {
     this.#server = server;
     const stream: Stream = {
       ...peer,

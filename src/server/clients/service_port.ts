@@ -3,8 +3,7 @@
 import type { Stream } from "../../base/interfaces.ts";
 import type { Option } from "../../config/mod.ts";
 import type { Services } from "../../framework/services.ts";
-import { hostsOf, tlsMaterial } from "./listen_targets.ts";
-import { type InternetTarget, SocketSet } from "./socket_set.ts";
+import { SocketSet } from "./socket_set.ts";
 import { TLS_RELOAD_OPTIONS } from "./tls_files.ts";
 
 /** Dependencies of {@linkcode ServicePort}. */
@@ -57,25 +56,10 @@ export class ServicePort {
   }
 
   #reopen(): boolean {
-    const targets = this.#targets();
-    if (targets === undefined || !this.#sockets.reopen(targets)) return false;
-    this.#services.config.settle(this.#sockets.whenListening());
-    return true;
-  }
-
-  /** Undefined if the files for TLS are not there, and the log says which. */
-  #targets(): InternetTarget[] | undefined {
-    const { values } = this.#services.config;
-    const port = this.#parts.port();
-    if (port === 0) return [];
-    const common = { port, backlog: values.tcpBacklog };
-    const hosts = hostsOf(values.bind);
-    if (!this.#parts.isTls()) {
-      return hosts.map((host) => ({ kind: "tcp", host, ...common }));
-    }
-    const material = tlsMaterial(this.#services);
-    return material &&
-      hosts.map((host) => ({ kind: "tls", host, ...common, ...material }));
+    const parts = this.#parts;
+    return this.#sockets.listenOn(parts.isTls() ? "tls" : "tcp", [
+      parts.port(),
+    ]);
   }
 
   /** Resolves when nobody can connect to it any more. */

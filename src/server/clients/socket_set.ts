@@ -7,11 +7,11 @@ import type {
   Network,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
-import { hostOf } from "./listen_targets.ts";
+import { hostOf, hostsOf, tlsMaterial } from "./listen_targets.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** A socket for the internet. */
-export type InternetTarget = Exclude<ListenTarget, { readonly kind: "unix" }>;
+type InternetTarget = Exclude<ListenTarget, { readonly kind: "unix" }>;
 
 /** Opens and closes sockets until they match a list of addresses. */
 export class SocketSet {
@@ -52,6 +52,30 @@ export class SocketSet {
     return waits.length === 0
       ? undefined
       : Promise.all(waits).then(() => undefined);
+  }
+
+  /** `reopen` for these ports on the addresses of `bind`, where 0 is none. `CONFIG SET` waits until they listen. */
+  listenOn(kind: InternetTarget["kind"], ports: readonly number[]): boolean {
+    const { config } = this.#services;
+    const { bind, tcpBacklog: backlog } = config.values;
+    const addresses = hostsOf(bind).flatMap((host) =>
+      ports.filter((port) => port !== 0).map((port) => ({
+        host,
+        port,
+        backlog,
+      }))
+    );
+    const isTls = kind === "tls" && addresses.length > 0;
+    const material = isTls ? tlsMaterial(this.#services) : undefined;
+    if (isTls && material === undefined) return false;
+    const wanted = addresses.map((address): InternetTarget =>
+      material
+        ? { kind: "tls", ...address, ...material }
+        : { kind: "tcp", ...address }
+    );
+    if (!this.reopen(wanted)) return false;
+    config.settle(this.whenListening());
+    return true;
   }
 
   /**
