@@ -67,3 +67,43 @@ Deno.test("a step of SCAN ends among tombstones, and with a pattern that matches
     assert.deepEqual(found, [`k${KEYS - PER_COMMAND}`]);
     assert.ok(steps > KEYS / 1000 && steps < KEYS / 300, `${steps} steps`);
   }));
+
+for (const tag of ["", "{one slot}"]) {
+  Deno.test(`RANDOMKEY spreads over the keys that a scan has not deleted ${tag}`, () =>
+    simulate(async (world) => {
+      const server = await world.start("a", LSM);
+      await pipeline(
+        server,
+        KEYS / PER_COMMAND,
+        (i) => ["MSET", ...names(i).flatMap((name) => [tag + name, "v"])],
+      );
+      await maintain(world, server, "CHECKPOINT", "EVICT");
+      for (let cursor = "0"; await server.call("DBSIZE") as number > 3600;) {
+        const [next, keys] = await server.call(
+          ...["SCAN", cursor, "COUNT", 200],
+        ) as [string, string[]];
+        if (keys.length > 0) await server.call("DEL", ...keys);
+        cursor = next;
+      }
+      for (const step of ["EVICT", "CHECKPOINT", "COMPACT"]) {
+        await maintain(world, server, step);
+        const drawn = new Set();
+        for (let i = 0; i < 200; i++) drawn.add(await server.call("RANDOMKEY"));
+        assert.equal(await server.call("EXISTS", ...drawn), drawn.size);
+        assert(drawn.size > 175, `${drawn.size} keys after ${step}`);
+      }
+    }));
+}
+
+Deno.test("RANDOMKEY finds the last key among deleted ones that the store still has", () =>
+  simulate(async (world) => {
+    const server = await filled(world);
+    await pipeline(
+      server,
+      KEYS / PER_COMMAND,
+      (i) => ["DEL", ...names(i).filter((name) => name !== "k77")],
+    );
+    for (let i = 0; i < 10; i++) {
+      assert.equal(await server.call("RANDOMKEY"), "k77");
+    }
+  }));

@@ -40,6 +40,16 @@ export interface EntryWriterParts<Result> {
 /** A name and its value as they stand in the core, each with its length. */
 type Place = [name: number, length: number, value: number, bytes: number];
 
+/** Puts an entry's name and value into the scratch area. Throws `OutOfMemory`. */
+export function putEntry(core: Core, { key, value }: Entry): Place {
+  const length = key.length - NAME_AT;
+  const ptr = core.scratch(length + value.length) >>> 0;
+  if (ptr === 0) throw new OutOfMemory();
+  core.u8.set(key.subarray(NAME_AT), ptr);
+  core.u8.set(value, ptr + length);
+  return [ptr, length, ptr + length, value.length];
+}
+
 /** Serializes entries in batches, and paged values piece by piece. */
 export class EntryWriter<Result> {
   readonly #parts: EntryWriterParts<Result>;
@@ -67,7 +77,7 @@ export class EntryWriter<Result> {
 
   #add(db: number, entry: Entry): void {
     const { core: { x }, access, form } = this.#parts;
-    const place = this.#put(entry);
+    const place = putEntry(this.#parts.core, entry);
     if (form === undefined) {
       if (x.storedCommands(db, ...place) === 0) throw this.#corrupt(entry);
     } else if (x.storedRecord(ACCESS[access], FORMS[form], ...place) === 0) {
@@ -77,7 +87,7 @@ export class EntryWriter<Result> {
 
   *#pieces(db: number, entry: Entry): Generator<Result | Promise<void>, void> {
     const { core: { x }, access, form, reader, misses } = this.#parts;
-    const view = x.storedViewOpen(reader, ...this.#put(entry));
+    const view = x.storedViewOpen(reader, ...putEntry(this.#parts.core, entry));
     if (view === 0) throw this.#corrupt(entry);
     try {
       let isFirst = true;
@@ -121,19 +131,9 @@ export class EntryWriter<Result> {
     }
   }
 
-  #put({ key, value }: Entry): Place {
-    const { core } = this.#parts;
-    const ptr = core.scratch(key.length + value.length) >>> 0;
-    if (ptr === 0) throw new OutOfMemory();
-    core.u8.set(key, ptr);
-    core.u8.set(value, ptr + key.length);
-    const valuePtr = ptr + key.length;
-    return [ptr + NAME_AT, key.length - NAME_AT, valuePtr, value.length];
-  }
-
   #unfit(db: number, entry: Entry): UnfitKey {
     const { core, types } = this.#parts;
-    const [name, length, value] = this.#put(entry);
+    const [name, length, value] = putEntry(this.#parts.core, entry);
     const type = types.ofTag(core.x.storedType(value));
     return new UnfitKey(db, core.text(name, length), type);
   }
@@ -142,7 +142,7 @@ export class EntryWriter<Result> {
     const { core } = this.#parts;
     const problem = core.x.rdbProblem();
     if (problem === 0 || problem === PROBLEM_MEMORY) return new OutOfMemory();
-    const [ptr, length] = this.#put(entry);
+    const [ptr, length] = putEntry(this.#parts.core, entry);
     const name = toText(core.text(ptr, length));
     return new Error(`the key '${name}' is corrupt: ${problemText(problem)}`);
   }

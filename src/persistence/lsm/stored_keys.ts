@@ -15,6 +15,7 @@ import {
   type ColdKeys,
   OutOfMemory,
 } from "../../keyspace/mod.ts";
+import { putEntry } from "./entry_writer.ts";
 import { LsmCorruption } from "./errors.ts";
 import type { Entry, Scan } from "./scan.ts";
 import {
@@ -31,6 +32,10 @@ import { expiryOf } from "./stored_times.ts";
 /** Places are below this: 14 bits of slot, 32 of hash. */
 const PLACES = 2 ** 46;
 
+/** A window for a random choice has so many keys on average, and at most so many entries are looked at. */
+const WINDOW_KEYS = 8;
+const WINDOW_LOOKS_MAX = 32;
+const WINDOWS_MAX = 64;
 /** Most keys that are passed over to make a random choice even. */
 const RANDOM_PASSED_MAX = 16;
 /** Most keys that are looked at for one that is in the store only. */
@@ -59,7 +64,7 @@ const ANY_KEY: KeyFilter = {
   slot: -1,
 };
 
-/** See the top of the file. */
+/** Walks and samples the stored keys of each database. */
 export class StoredKeys {
   readonly #core: Core;
   readonly #store: LsmStore;
@@ -153,10 +158,9 @@ export class StoredKeys {
         if (entry.isDeleted) continue;
         const whenMs = expiryOf(entry.value);
         if (whenMs !== 0 && whenMs < nowMs) continue;
-        const name = entry.key.subarray(NAME_AT);
-        const ptr = this.#put(entry);
-        if (x.storedNameMatches(ptr, name.length, patternPtr, patternLength)) {
-          take(name);
+        const [ptr, length] = putEntry(this.#core, entry);
+        if (x.storedNameMatches(ptr, length, patternPtr, patternLength)) {
+          take(entry.key.subarray(NAME_AT));
         }
       }
     } catch (error) {
@@ -193,21 +197,9 @@ export class StoredKeys {
       const next = placeOf(entry.key);
       if (looked >= count && next !== last) return { looked, next, isPartial };
       last = next;
-      const length = entry.key.length - NAME_AT;
-      const ptr = this.#put(entry);
-      take(ptr, length, ptr + length);
+      const [ptr, length, value] = putEntry(this.#core, entry);
+      take(ptr, length, value);
     }
-  }
-
-  /** Puts an entry's name and value into the scratch area. Throws `OutOfMemory`. */
-  #put({ key, value }: Entry): number {
-    const core = this.#core;
-    const length = key.length - NAME_AT;
-    const ptr = core.scratch(length + value.length) >>> 0;
-    if (ptr === 0) throw new OutOfMemory();
-    core.u8.set(key.subarray(NAME_AT), ptr);
-    core.u8.set(value, ptr + length);
-    return ptr;
   }
 
   /**
@@ -286,13 +278,12 @@ export class StoredKeys {
     { patternPtr, patternLength, type }: KeyFilter,
     coldOnly: boolean,
   ): boolean {
-    const length = entry.key.length - NAME_AT;
-    const ptr = this.#put(entry);
+    const [ptr, length, value] = putEntry(this.#core, entry);
     return this.#core.x.storedMatches(
       db,
       ptr,
       length,
-      ptr + length,
+      value,
       patternPtr,
       patternLength,
       type,
@@ -302,33 +293,73 @@ export class StoredKeys {
 
   /**
    * A random key of those that are in the store only; undefined if none is found.
-   * Hashes are spread evenly within a slot, so a random one finds a random key
-   * there, whether slots are all in use or only one is.
+   * Deletions in the order of a scan, and hash tags, leave wide gaps between places. The
+   * key behind a gap would be chosen far too often, so empty windows are drawn again.
    */
   random(
     db: number,
     fraction: () => number,
   ): Uint8Array<ArrayBuffer> | undefined {
+    const found = this.#fromWindows(db, 0, PLACES, fraction);
+    if (found !== undefined) return found;
     using scan = this.#store.scan(VALUE_START_BYTES);
     const space = this.#space(db);
     const anywhere = Math.floor(fraction() * PLACES);
     const first = this.#firstPlace(scan, placeRange(space, anywhere)) ??
       this.#firstPlace(scan, spaceRange(space));
     if (first === undefined) return undefined;
-    const slot = Math.floor(first / SLOT_PLACES);
-    const isSameSlot = slot === Math.floor(anywhere / SLOT_PLACES);
-    let range = placeRange(
-      space,
-      isSameSlot
-        ? anywhere
-        : slot * SLOT_PLACES + Math.floor(fraction() * SLOT_PLACES),
-    );
-    // Next to a wide gap a key is more likely; some further on, that evens out.
+    const slotStart = first - first % SLOT_PLACES;
+    return this.#fromWindows(db, slotStart, SLOT_PLACES, fraction) ??
+      this.#near(scan, db, first, fraction);
+  }
+
+  /** A key of a random window among so many places; undefined if all windows that it tries are empty. */
+  #fromWindows(
+    db: number,
+    start: number,
+    places: number,
+    fraction: () => number,
+  ): Uint8Array<ArrayBuffer> | undefined {
+    using scan = this.#store.scan(VALUE_START_BYTES, true);
+    const space = this.#space(db);
+    const share = Math.min(1, WINDOW_KEYS / this.#core.x.coldKeys(db));
+    const width = Math.ceil(places * share);
+    const keyAt = (offset: number): Uint8Array =>
+      placeRange(space, start + Math.min(Math.max(offset, 0), places)).from;
+    for (let tries = 0; tries < WINDOWS_MAX; tries++) {
+      const offset = Math.floor(fraction() * (places + width)) - width;
+      scan.seek(keyAt(offset), keyAt(offset + width));
+      const keys: Uint8Array<ArrayBuffer>[] = [];
+      for (let looks = 0; looks < WINDOW_LOOKS_MAX; looks++) {
+        const entry = this.#next(scan);
+        if (entry === null) break;
+        if (entry.isDeleted || !this.#matches(db, entry, ANY_KEY, true)) {
+          continue;
+        }
+        keys.push(entry.key);
+      }
+      if (keys.length === 0) continue;
+      return keys[Math.floor(fraction() * keys.length)].slice(NAME_AT);
+    }
+    return undefined;
+  }
+
+  /** One of the first keys from a place on. */
+  #near(
+    scan: Scan,
+    db: number,
+    place: number,
+    fraction: () => number,
+  ): Uint8Array<ArrayBuffer> | undefined {
+    const space = this.#space(db);
+    let range = placeRange(space, place);
     let toPass = Math.floor(
       fraction() * Math.min(RANDOM_PASSED_MAX, this.#core.x.coldKeys(db)),
     );
     let found: Uint8Array<ArrayBuffer> | undefined;
     let wraps = 0;
+    // With no key in memory to choose instead, it passes any number of recent deletions.
+    const mustFind = this.#core.x.keysInMemory(db) === 0;
     scan.seek(range.from, range.to);
     for (let looks = 0; looks < RANDOM_LOOKS_MAX; looks++) {
       const entry = this.#next(scan);
@@ -338,6 +369,7 @@ export class StoredKeys {
         scan.seek(range.from, range.to);
         continue;
       }
+      if (mustFind && found === undefined && !this.#isCold(db, entry)) looks--;
       if (!this.#matches(db, entry, ANY_KEY, true)) continue;
       found = entry.key.slice(NAME_AT);
       if (toPass-- === 0) break;
