@@ -1,6 +1,6 @@
 /** The conversion of large values to paged ones. */
 import { bufferData, bufferLength, bufferReset, bufferSetLength } from "../base/buffer";
-import { atOnce } from "../paged/absorption";
+import { atOnce } from "../paged/bulk_load";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../paged/host";
 import { pagedOperations } from "../paged/operations";
 import { pagedPlaced, pagedWorkBegin } from "../paged/value";
@@ -16,7 +16,7 @@ import { undoOpen, undoReserve, undoResume, undoSuspend } from "./undo";
 function pagedFormOf(entry: u32): u32 {
   const operations = pagedOperations(entryType(entry));
   const paged = operations.create();
-  if (!operations.absorb(paged, entry, atOnce())) unreachable();
+  if (!operations.bulkLoad(paged, entry, atOnce())) unreachable();
   return paged;
 }
 

@@ -29,12 +29,6 @@ export const SLICE_ENTRIES: u32 = 4096;
 /** The entry that the merge stands at has not been written yet. */
 let heldMerge: u32 = 0;
 let heldDeleted: bool = false;
-let skipped: u32 = 0;
-
-/** Tombstones that the last `compactRun` left out. */
-export function compactSkipped(): u32 {
-  return skipped;
-}
 
 /**
  * Goes on writing the entries of a merge: NEED, OUTPUT, SPLIT, BUDGET, END, or
@@ -47,16 +41,12 @@ export function compactRun(
   isBottom: bool,
   tableBytes: u32,
 ): i32 {
-  skipped = 0;
   for (let i: u32 = 0; i < SLICE_ENTRIES; i++) {
     if (heldMerge != merge) {
       const code = mergeNext(merge);
       if (code != LSM_FOUND && code != LSM_TOMBSTONE) return code;
       heldDeleted = code == LSM_TOMBSTONE;
-      if (heldDeleted && isBottom) {
-        skipped++;
-        continue;
-      }
+      if (heldDeleted && isBottom) continue;
       heldMerge = merge;
     }
     if (tableWriterIsFull(writer, tableBytes)) return LSM_SPLIT;

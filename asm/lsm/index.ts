@@ -108,27 +108,14 @@ export {
 } from "./merge";
 export {
   tableWriterEntries,
-  tableWriterFileBytes,
-  tableWriterFilterOffset,
-  tableWriterFilterProbes,
-  tableWriterFilterStored,
   tableWriterFinish,
-  tableWriterFirstKey,
-  tableWriterFirstKeyLength,
   tableWriterFree,
-  tableWriterIndexOffset,
-  tableWriterIndexStored,
-  tableWriterKeyBytes,
-  tableWriterLastKey,
-  tableWriterLastKeyLength,
   tableWriterNew,
   tableWriterOut,
   tableWriterOutLength,
   tableWriterTaken,
-  tableWriterTombstones,
-  tableWriterValueBytes,
 } from "./table_writer";
-export { compactAbandon, compactRun, compactSkipped } from "./compact";
+export { compactAbandon, compactRun } from "./compact";
 export {
   batchAddChunk,
   batchFree,

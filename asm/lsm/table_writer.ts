@@ -440,7 +440,7 @@ function storeProperties(
   store<u32>(f, stored, 20);
   store<u32>(f, w.number, 24);
   store<u32>(f, FORMAT_VERSION, 28);
-  store<u32>(f, tableWriterFilterProbes(changetype<u32>(w)), 32);
+  store<u32>(f, w.bitsPerKey == 0 ? 0 : filterProbes(w.bitsPerKey), 32);
   store<u32>(f, crc32c(0, f, 36), 36);
   store<u64>(f, TABLE_MAGIC, 40);
   return true;
@@ -468,60 +468,6 @@ export function tableWriterTaken(ptr: u32): void {
   else bufferSetLength(out, 0);
 }
 
-export function tableWriterFileBytes(ptr: u32): u32 {
-  return changetype<TableWriter>(ptr).fileBytes;
-}
-
 export function tableWriterEntries(ptr: u32): f64 {
   return <f64>changetype<TableWriter>(ptr).entries;
-}
-
-export function tableWriterTombstones(ptr: u32): f64 {
-  return <f64>changetype<TableWriter>(ptr).tombstones;
-}
-
-export function tableWriterKeyBytes(ptr: u32): f64 {
-  return <f64>changetype<TableWriter>(ptr).keyBytes;
-}
-
-export function tableWriterValueBytes(ptr: u32): f64 {
-  return <f64>changetype<TableWriter>(ptr).valueBytes;
-}
-
-export function tableWriterFirstKey(ptr: u32): u32 {
-  return bufferData(changetype<TableWriter>(ptr).firstKey);
-}
-
-export function tableWriterFirstKeyLength(ptr: u32): u32 {
-  return bufferLength(changetype<TableWriter>(ptr).firstKey);
-}
-
-export function tableWriterLastKey(ptr: u32): u32 {
-  return bufferData(changetype<TableWriter>(ptr).lastKey);
-}
-
-export function tableWriterLastKeyLength(ptr: u32): u32 {
-  return bufferLength(changetype<TableWriter>(ptr).lastKey);
-}
-
-export function tableWriterIndexOffset(ptr: u32): u32 {
-  return changetype<TableWriter>(ptr).indexOffset;
-}
-
-export function tableWriterIndexStored(ptr: u32): u32 {
-  return changetype<TableWriter>(ptr).indexStored;
-}
-
-export function tableWriterFilterOffset(ptr: u32): u32 {
-  return changetype<TableWriter>(ptr).filterOffset;
-}
-
-export function tableWriterFilterStored(ptr: u32): u32 {
-  return changetype<TableWriter>(ptr).filterStored;
-}
-
-/** 0 without a filter. */
-export function tableWriterFilterProbes(ptr: u32): u32 {
-  const bitsPerKey = changetype<TableWriter>(ptr).bitsPerKey;
-  return bitsPerKey == 0 ? 0 : filterProbes(bitsPerKey);
 }

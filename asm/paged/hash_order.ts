@@ -9,7 +9,7 @@ import { keepLoads } from "../base/bytes";
 import { allocBuffer } from "../base/memory";
 import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../structures/dict/dict";
 import { walkBucket, walkEnd } from "../structures/dict/dict_walk";
-import { Absorption } from "./absorption";
+import { BulkLoad } from "./bulk_load";
 import { hostPageFailed, PAGE_NO_MEMORY } from "./host";
 
 const ITEM_BYTES: u32 = 8;
@@ -203,7 +203,7 @@ function sortBucket(batch: Batch): u32 {
   return (batch.sortedEnd - batch.next) / ITEM_BYTES * MOVE_WORK;
 }
 
-function finish(progress: Absorption, result: bool): bool {
+function finish(progress: BulkLoad, result: bool): bool {
   progress.freeBlock();
   return result;
 }
@@ -218,7 +218,7 @@ export function addInHashOrder(
   owner: u32,
   hashOf: ElementHash,
   add: ElementAdd,
-  progress: Absorption,
+  progress: BulkLoad,
 ): bool {
   if (progress.block == 0) progress.block = batchNew(dict);
   const batch = changetype<Batch>(progress.block);

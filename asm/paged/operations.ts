@@ -4,7 +4,7 @@
  */
 import { TAG_COUNT, tagIndex } from "../keyspace/entry";
 import { Loading } from "../rdb/loading";
-import { Absorption } from "./absorption";
+import { BulkLoad } from "./bulk_load";
 
 /** A row of the table. */
 @unmanaged
@@ -21,7 +21,7 @@ export class PagedOperations {
    * the progress pauses, and leaves the source alone. False if they contradict each other,
    * as a duplicate does.
    */
-  absorb!: (paged: u32, entry: u32, progress: Absorption) => bool;
+  bulkLoad!: (paged: u32, entry: u32, progress: BulkLoad) => bool;
   /**
    * Writes the next piece of a value that is paged or has a weight, as `save` would
    * (rewrite/progress.ts); true while more remain. The value does not change between

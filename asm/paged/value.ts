@@ -11,7 +11,7 @@ import { readRaw } from "../rdb/input";
 import { putRaw } from "../rdb/out";
 import { problem, PROBLEM_LENGTH, PROBLEM_MEMORY, problemNote } from "../rdb/problem";
 import { operationsOf } from "../types/table";
-import { atOnce } from "./absorption";
+import { atOnce } from "./bulk_load";
 import { linkedPage } from "./chain";
 import { changedBytes, deletedCount, frameIsDirty, frameIsLeaving } from "./checkpoint";
 import { ANY_COUNT, treePage } from "./cursor";

@@ -80,7 +80,7 @@ import {
 } from "./load_pieces";
 import { longTextDrop } from "./long_text";
 import { wholeBytesMax } from "./module_loading";
-import { isDivisible, measureReset, takeLongModuleValue } from "./measure";
+import { hasElements, isDivisible, measureReset, takeLongModuleValue } from "./measure";
 import { NO_CLASS, skipKeyMetadata, skipModuleAux } from "./module_data";
 import {
   problem,
@@ -364,8 +364,8 @@ function readKey(type: u32): u32 {
     const place = inputPause();
     const isThere = find(db, name, nameLength) != 0;
     inputResume(place);
-    // A module's value that has expired is loaded, and then removed.
-    const mayDivide = !isSegmented && isDivisible(type) && !(type == RDB_MODULE_2 && isDropped() && isThere);
+    // A value in parts that has expired is loaded, and then removed.
+    const mayDivide = !isSegmented && isDivisible(type) && (hasElements(type) || !isDropped() || !isThere);
     if (mayDivide && piecesOpen(type, wholeBytesMax())) {
       isSkipped = isDropped();
       if (isThere && !mayReplace && !isSkipped) problemNote(PROBLEM_KEY_DUPLICATE);

@@ -3,34 +3,25 @@
  * the value has to fit in memory. A piece is a run of elements. It is framed as a short
  * value of the same RDB type, validated by that type's decoder, and added to a paged value.
  * A stream's nodes are read straight into it. So are the parts of its trailer, and those of a
- * module's value (module_loading.ts), which without paging are read into a whole value.
+ * module's value or a text (module_loading.ts), which without paging are read into a whole value.
  *
  * The key exists from the first piece on, because a checkpoint keeps only pages that a key
  * owns. It gets its expiry with the last piece (load.ts).
  */
 import { alloc, free } from "../base/memory";
 import { collectionStore } from "../keyspace/collection";
-import {
-  ENCODING_PAGED,
-  ENCODING_RAW,
-  entryBody,
-  entryIsPaged,
-  entryNew,
-  STRING_TAG,
-  valuePtr,
-} from "../keyspace/entry";
+import { ENCODING_PAGED, ENCODING_RAW, entryIsPaged, valuePtr } from "../keyspace/entry";
 import { entryFreeValue } from "../keyspace/entry_value";
 import { fieldExpiresArrive, fieldExpiresRoom } from "../keyspace/field_expires";
 import { dropEntry, find } from "../keyspace/keyspace";
 import { changed } from "../keyspace/touched";
 import { undoOpen } from "../keyspace/undo";
-import { atOnce } from "../paged/absorption";
+import { atOnce } from "../paged/bulk_load";
 import { pagedRest, RECORDS_MAX } from "../paged/layout";
 import { pagedOperations } from "../paged/operations";
 import { pagingIsEager, pagingResume, pagingSuspend } from "../paged/value";
 import { coldOn } from "../keyspace/cold";
 import { tierExpect } from "../tier/balance";
-import { JSON_TEXT_BYTES_MAX } from "../types/json/constants";
 import { jsonPagingBytes } from "../types/json/paged";
 import { forgetConsumerTimes, takeConsumerTimes } from "../types/stream/rdb_consumer_times";
 import { readNodes, readTrailer, readTrailerStart, takeRecounted } from "../types/stream/rdb_decode";
@@ -38,19 +29,8 @@ import { UNEDITED_BYTES_MIN } from "../types/string/paged";
 import { typeOfModule, typeOfRdbType } from "../types/table";
 import { valueFree } from "../types/value";
 import { decodedBegin, decodedEnd, decodedEntry, decodeValue } from "./decode";
-import {
-  at,
-  expandedBytes,
-  inputBegin,
-  inputLeft,
-  inputPause,
-  inputResume,
-  readLength,
-  textLength,
-  textPtr,
-  wantedEnd,
-} from "./input";
-import { RDB_ARRAY, RDB_JSON, RDB_MODULE_2, RDB_STRING } from "./layout";
+import { at, expandedBytes, inputBegin, inputLeft, inputPause, inputResume, readLength, wantedEnd } from "./input";
+import { RDB_ARRAY, RDB_MODULE_2, RDB_STRING } from "./layout";
 import { longTextBytes } from "./long_text";
 import { hasTrailer, measure, measureNothing, measureReset, measureTrailer, passElement, passPrefix } from "./measure";
 import { expectMemory } from "./module_checks";
@@ -58,7 +38,7 @@ import { moduleVersion } from "./module_id";
 import {
   fileLoading,
   hasParts,
-  hostDocumentPiece,
+  isTextType,
   loadingClose,
   loadingEnd,
   loadingIntoPages,
@@ -66,12 +46,12 @@ import {
   loadingOpenLongText,
   loadingStep,
   moduleValueExceeds,
+  peeked,
   splitBytes,
 } from "./module_loading";
 import {
   problem,
   PROBLEM_EMPTY,
-  PROBLEM_JSON,
   PROBLEM_LENGTH,
   PROBLEM_MEMORY,
   PROBLEM_PIECES,
@@ -79,19 +59,17 @@ import {
   problemNote,
   problemReset,
 } from "./problem";
-import { textClose, textNext, textOpen, TextPieces } from "./text_pieces";
+import { textOpen } from "./text_pieces";
 import { GroupsReading, readGroupsPart } from "../types/stream/rdb_groups";
 
 /** A piece ends with the element that takes it to one of these limits. */
 const PIECE_BYTES: u32 = 64 * 1024;
 const PIECE_ELEMENTS: u32 = 64;
 const PIECE_TRAILER_PARTS: u32 = 256;
-/** The longest string, as in input.ts. */
-const STRING_BYTES_MAX: u64 = 0xffe00000;
 /** A count as a length of 32 bits. */
 const COUNT_BYTES: u32 = 5;
 
-/** Unread elements and trailers, or bytes of a string; 0 unless a value is being loaded. */
+/** Unread elements and trailers, or 1 for a value in parts; 0 unless a value is being loaded. */
 export let piecesUnread: u64 = 0;
 let rdbType: u32 = 0;
 /** Whether the key holds the pieces so far. */
@@ -100,7 +78,6 @@ let isStored: bool = false;
 const header: u32 = <u32>memory.data(32, 8);
 let headerBytes: u32 = 0;
 let countOffset: u32 = 0;
-const text: TextPieces = changetype<TextPieces>(memory.data(offsetof<TextPieces>(), 8));
 /** The piece that was read last, as an entry in no database; 0 if it is empty, or a stream's. */
 export let piece: u32 = 0;
 /** A collection's piece in the input, and its elements; a trailer has none. */
@@ -165,28 +142,20 @@ const TIER_DOCUMENT_BYTES_MIN: u64 = 64 << 20;
 /** To load a document whole takes its record, its text, its canonical form and its pieces. */
 const DOCUMENT_COPIES: f64 = 4;
 
-function isText(): bool {
-  return rdbType == RDB_STRING || piecesAreOfDocument();
-}
-
-/** Whether the pieces are the text of a document, which the host adds to the value that `piecesStore` makes. */
-function piecesAreOfDocument(): bool {
-  return rdbType == RDB_JSON;
-}
-
-/** Reads the lengths of a string; its bytes if it is long, else 0. */
-function beginString(bytesMax: u64): u64 {
-  const length = textOpen(text);
-  if (length <= bytesMax) return 0;
-  if (!piecesAreOfDocument()) return (length >= <u64>UNEDITED_BYTES_MIN || pagingIsEager()) && length <= STRING_BYTES_MAX ? length : 0;
-  const gains = coldOn ? <f64>length >= jsonPagingBytes() : length >= TIER_DOCUMENT_BYTES_MIN || pagingIsEager();
-  return gains && length <= <u64>JSON_TEXT_BYTES_MAX ? length : 0;
+/** The length above which a string or a document is loaded into pages. */
+function wholeTextBytesMax(bytesMax: u64): u64 {
+  const pagedBytes = rdbType == RDB_STRING
+    ? <u64>UNEDITED_BYTES_MIN
+    : coldOn
+    ? <u64>jsonPagingBytes()
+    : TIER_DOCUMENT_BYTES_MIN;
+  return pagingIsEager() ? bytesMax : max<u64>(bytesMax + 1, pagedBytes) - 1;
 }
 
 /** Starts paging if the document that is next may not fit the first tier. The input stays where it is. */
 export function expectDocument(): void {
   const place = inputPause();
-  const length = textOpen(text);
+  const length = textOpen(peeked);
   if (problem == 0 && length >= TIER_DOCUMENT_BYTES_MIN) tierExpect(<f64>length * DOCUMENT_COPIES);
   problemReset();
   inputResume(place);
@@ -210,8 +179,8 @@ export function piecesOpen(type: u32, bytesMax: u64): bool {
   rdbType = type;
   isStored = false;
   takeRecounted();
-  const unread = isText()
-    ? beginString(bytesMax)
+  const unread = isTextType(type, 0)
+    ? <u64>loadingOpenLongText(fileLoading, type, wholeTextBytesMax(bytesMax), u64.MAX_VALUE)
     : type == RDB_MODULE_2
     ? beginModule(bytesMax)
     : beginCollection(bytesMax);
@@ -231,16 +200,6 @@ export function piecesOpenText(type: u32): bool {
 }
 
 // --------------------------------------------------------------------- reading
-
-/** Makes the piece a string whose bytes belong to somebody else. */
-function readText(): void {
-  if (!textNext(text)) return;
-  piecesUnread = text.unread;
-  piece = entryNew(0, 0, STRING_TAG | ENCODING_RAW << 4, 0, 8);
-  if (piece == 0) return problemNote(PROBLEM_MEMORY);
-  store<u32>(entryBody(piece), textPtr);
-  store<u32>(entryBody(piece), textLength, 4);
-}
 
 /** Decodes `count` elements as a value that is not paged. */
 function decodePiece(start: u32, length: u32, count: u32): void {
@@ -304,14 +263,13 @@ export function piecesRead(): bool {
     passTrailer();
     return problem == 0;
   }
-  if (!isText()) readElements();
-  else readText();
+  readElements();
   if (problem == PROBLEM_SHORT) measureNothing(<f64>(wantedEnd - <u64>start));
   return problem == 0;
 }
 
 function pieceFree(): void {
-  if (piece != 0 && !isText()) entryFreeValue(piece);
+  if (piece != 0) entryFreeValue(piece);
   free(piece);
   piece = 0;
 }
@@ -344,9 +302,7 @@ export function piecesStore(db: u32, key: u32, keyLength: u32): u32 {
     if (isStored) changed(db, entry);
     const paged = isStored ? valuePtr(entry) : operations.create();
     if (isStream) addToStream(pagedRest(paged));
-    else if (piecesAreOfDocument()) {
-      if (!hostDocumentPiece(paged, valuePtr(piece), load<u32>(entryBody(piece), 4), !isStored, piecesUnread == 0)) problemNote(PROBLEM_JSON);
-    } else if (!operations.absorb(paged, piece, atOnce())) problemNote(PROBLEM_PIECES);
+    else if (!operations.bulkLoad(paged, piece, atOnce())) problemNote(PROBLEM_PIECES);
     if (!isStored) {
       entry = collectionStore(db, key, keyLength, tag, ENCODING_PAGED, paged);
       isStored = entry != 0;
@@ -383,9 +339,9 @@ export function trailerStore(db: u32, key: u32, keyLength: u32): u32 {
   return problem == 0 ? entry : 0;
 }
 
-/** Whether the value is a module's, for which `partsStore` takes the place of `piecesRead` and `piecesStore`. */
+/** Whether the value is a module's or a text, for which `partsStore` takes the place of `piecesRead` and `piecesStore`. */
 export function piecesAreParts(): bool {
-  return rdbType == RDB_MODULE_2;
+  return rdbType == RDB_MODULE_2 || isTextType(rdbType, 0);
 }
 
 function readParts(): void {
@@ -436,7 +392,6 @@ export function partsStore(db: u32, key: u32, keyLength: u32): u32 {
 export function piecesClose(): void {
   pieceFree();
   forgetConsumerTimes();
-  textClose(text);
   if (fileLoading.pages == 0 && fileLoading.value != 0) valueFree(fileLoading.tag, ENCODING_RAW, fileLoading.value);
   loadingClose(fileLoading);
   piecesUnread = 0;

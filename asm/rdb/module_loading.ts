@@ -44,7 +44,7 @@ import { textClose, textExpectWhole, textNext, textOpen, TextPieces } from "./te
 /** Adds a piece of text to a paged document; false if it is no JSON. Throws as a page does. */
 // @ts-ignore: declared by the host
 @external("host", "documentPiece")
-export declare function hostDocumentPiece(paged: u32, ptr: u32, length: u32, isFirst: bool, isLast: bool): bool;
+declare function hostDocumentPiece(paged: u32, ptr: u32, length: u32, isFirst: bool, isLast: bool): bool;
 
 /** Above the LSM store, a text that is so many times long is split as it is read, which is slower than parsing it whole. */
 const SPLIT_FACTOR: u64 = 4;
@@ -140,7 +140,8 @@ export function loadingOpenText(loading: Loading, type: u32, id: u64, inputBytes
   loading.remaining = inputBytesMax;
 }
 
-const peeked: TextPieces = changetype<TextPieces>(memory.data(offsetof<TextPieces>(), 8));
+/** For a look at the length of a text. */
+export const peeked: TextPieces = changetype<TextPieces>(memory.data(offsetof<TextPieces>(), 8));
 
 /** The length above which a document goes straight into pages. */
 export function splitBytes(): u64 {

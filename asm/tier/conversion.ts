@@ -12,7 +12,7 @@ import { ENCODING_PAGED, entryIsPaged, entryType } from "../keyspace/entry";
 import { keyHash } from "../keyspace/key_hash";
 import { entrySetPaged } from "../keyspace/paging";
 import { snapshotIsWithin } from "../keyspace/snapshot";
-import { Absorption } from "../paged/absorption";
+import { BulkLoad } from "../paged/bulk_load";
 import { HEAD_TAG } from "../paged/layout";
 import { isPageable, pagedOperations } from "../paged/operations";
 import { pagedAbort, pagedPlaced, pagedWorkBegin } from "../paged/value";
@@ -35,7 +35,7 @@ let chosenDb: u32 = 0;
 let chosenHash: u64 = 0;
 /** The paged value that is being filled, or 0. */
 let target: u32 = 0;
-const progress: u32 = <u32>memory.data(offsetof<Absorption>(), 8);
+const progress: u32 = <u32>memory.data(offsetof<BulkLoad>(), 8);
 let isContradicted: bool = false;
 
 /** Whether a value has been chosen, and its conversion has not ended. */
@@ -71,8 +71,8 @@ function addPiece(entry: u32, _unused: u32): void {
     target = operations.create();
     pagedPlaced(target);
   }
-  changetype<Absorption>(progress).allow(target, PIECE_BYTES);
-  isContradicted = !operations.absorb(target, entry, changetype<Absorption>(progress));
+  changetype<BulkLoad>(progress).allow(target, PIECE_BYTES);
+  isContradicted = !operations.bulkLoad(target, entry, changetype<BulkLoad>(progress));
 }
 
 function end(result: u32): u32 {
@@ -81,7 +81,7 @@ function end(result: u32): u32 {
   if (result == CONVERSION_DONE) entrySetPaged(entry, target);
   else if (target != 0) valueDrop(load<u32>(target, HEAD_TAG), ENCODING_PAGED, target);
   target = 0;
-  changetype<Absorption>(progress).reset();
+  changetype<BulkLoad>(progress).reset();
   return result;
 }
 
@@ -95,6 +95,6 @@ export function conversionStep(): u32 {
     return end(CONVERSION_FAILED);
   }
   if (isContradicted) return end(CONVERSION_DISTURBED);
-  if (changetype<Absorption>(progress).isPaused) return CONVERSION_MORE;
+  if (changetype<BulkLoad>(progress).isPaused) return CONVERSION_MORE;
   return end(snapshotIsWithin(converting) ? CONVERSION_DISTURBED : CONVERSION_DONE);
 }

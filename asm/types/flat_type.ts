@@ -16,7 +16,7 @@
 import { collectionNew } from "../keyspace/collection";
 import { ENCODING_PAGED, ENCODING_RAW, entryIsPaged, valuePtr } from "../keyspace/entry";
 import { undoResume, undoSuspend } from "../keyspace/undo";
-import { ABSORBED_STEP_BYTES, Absorption } from "../paged/absorption";
+import { BULK_STEP_BYTES, BulkLoad } from "../paged/bulk_load";
 import { pagedBytesCheck, pagedBytesNew, pagedSaveBytes } from "../paged/bytes";
 import { FIRST_PLACE, flatWrite } from "../paged/flat";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../paged/host";
@@ -46,17 +46,17 @@ function fill<T>(value: u32, shell: u32): void {
 }
 
 /** The part of the progress is an array, and the place an offset in it. */
-function absorb<T>(paged: u32, value: u32, progress: Absorption): void {
+function bulkLoad<T>(paged: u32, value: u32, progress: BulkLoad): void {
   const type = changetype<T>(0);
   if (pagedRest(paged) == 0) giveShell<T>(paged, value);
   for (; progress.part < type.arrayCount(value); progress.nextPart()) {
     const from = <u32>type.arrayAt(value, progress.part);
     const to = type.arrayAt(pagedRest(paged), progress.part);
     const length = type.arrayBytes(value, progress.part);
-    for (let at = <u32>progress.place; at < length; at += ABSORBED_STEP_BYTES) {
+    for (let at = <u32>progress.place; at < length; at += BULK_STEP_BYTES) {
       if (progress.pausesAt(paged, at)) return;
-      flatWrite(paged, to + at, from + at, min<u32>(length - at, ABSORBED_STEP_BYTES));
-      progress.spend(ABSORBED_STEP_BYTES);
+      flatWrite(paged, to + at, from + at, min<u32>(length - at, BULK_STEP_BYTES));
+      progress.spend(BULK_STEP_BYTES);
     }
   }
 }
@@ -158,8 +158,8 @@ export function registerFlatType<T>(): TypeOperations {
   const paged = pagedOperations(tag);
   paged.weight = (entry: u32): f64 => changetype<T>(0).memory(valuePtr(entry));
   paged.create = (): u32 => pagedBytesNew(changetype<T>(0).tag());
-  paged.absorb = (paged: u32, entry: u32, progress: Absorption): bool => {
-    absorb<T>(paged, valuePtr(entry), progress);
+  paged.bulkLoad = (paged: u32, entry: u32, progress: BulkLoad): bool => {
+    bulkLoad<T>(paged, valuePtr(entry), progress);
     return true;
   };
   paged.savePiece = (entry: u32, _rdbType: u32): bool => savePiece<T>(entry);

@@ -32,18 +32,6 @@ export function joinPieces(
   };
 }
 
-/** Copies a byte string to an offset of an array. */
-export function writePieces(
-  pieces: Pieces,
-  to: Uint8Array,
-  offset: number,
-): void {
-  for (const piece of pieces) {
-    to.set(piece, offset);
-    offset += piece.length;
-  }
-}
-
 /** Reads a byte string from front to back. */
 export class PieceReader {
   /** The bytes that have not been read. */
@@ -85,16 +73,6 @@ export class PieceReader {
         for (const _ of this.#viewsDownTo(end));
       },
     };
-  }
-
-  /** Like `take`, but the bytes remain to be read. */
-  peek(length: number): Uint8Array[] | undefined {
-    const views = this.take(length);
-    for (const view of views?.toReversed() ?? []) {
-      this.#unread.push(view);
-      this.remainingBytes += view.length;
-    }
-    return views;
   }
 
   /** A copy of the next bytes; undefined if there are fewer. */

@@ -19,7 +19,7 @@ export type { Exports };
 // Results, flags and sizes of the core, as its sources have them.
 export * from "../../wasm/constants.ts";
 export { type DecayingHeap, releaseDue } from "./decay.ts";
-export { LsmCore, type LsmExports, present } from "./lsm.ts";
+export { LsmCore, present } from "./lsm.ts";
 export { lastProblemText, problemText } from "./rdb_problems.ts";
 export { RecordSegments } from "./record_segments.ts";
 export { Reply } from "./reply.ts";
@@ -176,70 +176,47 @@ export class Core {
       initial: INITIAL_PAGES,
       maximum: MAXIMUM_PAGES,
     });
-    const started: { core?: Core } = {};
-    const instance = await WebAssembly.instantiate(module, {
-      env: { memory, abort: () => {} },
-      host: {
-        grown: () => started.core?.refreshViews(),
-        spill: (ptr: number, length: number) =>
-          started.core!.spill!(ptr, length),
-        spillDeferred: (ptr: number, length: number, isLast: number) =>
-          started.core!.spillDeferred!(ptr, length, isLast !== 0),
-        pageIn: (segment: number) => started.core!.pageIn!(segment),
-        publish: (
-          db: number,
-          channel: number,
-          channelLength: number,
-          message: number,
-          length: number,
-        ) => started.core!.publish(db, channel, channelLength, message, length),
-        documentPiece: (...args: Parameters<Core["documentPiece"]>) =>
-          started.core!.documentPiece(...args),
-        announceJson: () => started.core!.announceJson(),
-        fetch: (key: number, length: number) =>
-          started.core!.cold!.fetch(key, length),
-        fetchDocument: (
-          db: number,
-          key: number,
-          keyLength: number,
-          text: number,
-          length: number,
-        ) =>
-          started.core!.cold!.fetchDocument(db, key, keyLength, text, length),
-        fetchFailed: (problem: number) =>
-          started.core!.cold!.fetchFailed(problem),
-        fetchPage: (key: number, reader: number, isOptional: number) =>
-          started.core!.cold!.pages.fetchPage(key, reader, isOptional !== 0),
-        pageFailed: (code: number) => {
-          throw started.core!.fetchErrors!.ofPage(code);
-        },
-        attempt: () => started.core!.#attempt(),
-        swapOut: (ptr: number, length: number) =>
-          started.core!.cold!.pages.swapOut(ptr, length),
-        swapIn: (ptr: number, length: number, offset: number) =>
-          started.core!.cold!.pages.swapIn(ptr, length, offset),
-        pagingDue: () => started.core!.cold!.pages.pagingDue(),
-        tierRead: (page: number, offset: number, to: number, length: number) =>
-          started.core!.tier.read(page, offset, to, length),
-        tierWrite: (
-          page: number,
-          offset: number,
-          from: number,
-          length: number,
-        ) => started.core!.tier.write(page, offset, from, length),
-        tierPrefetch: (places: number, count: number) =>
-          started.core!.tier.prefetch(places, count),
-        tierRelease: (ofHeap: number) =>
-          started.core!.tier.onSurplus(ofHeap !== 0),
-        tierGrow: () => started.core!.tier.grow(),
-        tierFailed: () => {
-          throw started.core!.fetchErrors!.outOfMemory();
-        },
+    // The module calls none of these before `memoryInit`.
+    const host: Record<string, (...args: number[]) => unknown> = {
+      grown: () => core.refreshViews(),
+      spill: (ptr, length) => core.spill!(ptr, length),
+      spillDeferred: (ptr, length, isLast) =>
+        core.spillDeferred!(ptr, length, isLast !== 0),
+      pageIn: (segment) => core.pageIn!(segment),
+      publish: (db, channel, channelLength, message, length) =>
+        core.publish(db, channel, channelLength, message, length),
+      documentPiece: (head, ptr, length, isFirst, isLast) =>
+        core.documentPiece(head, ptr, length, isFirst, isLast),
+      announceJson: () => core.announceJson(),
+      fetch: (key, length) => core.cold!.fetch(key, length),
+      fetchDocument: (db, key, keyLength, text, length) =>
+        core.cold!.fetchDocument(db, key, keyLength, text, length),
+      fetchFailed: (problem) => core.cold!.fetchFailed(problem),
+      fetchPage: (key, reader, isOptional) =>
+        core.cold!.pages.fetchPage(key, reader, isOptional !== 0),
+      pageFailed: (code) => {
+        throw core.fetchErrors!.ofPage(code);
       },
-    });
+      attempt: () => core.#attempt(),
+      swapOut: (ptr, length) => core.cold!.pages.swapOut(ptr, length),
+      swapIn: (ptr, length, offset) =>
+        core.cold!.pages.swapIn(ptr, length, offset),
+      pagingDue: () => core.cold!.pages.pagingDue(),
+      tierRead: (page, offset, to, length) =>
+        core.tier.read(page, offset, to, length),
+      tierWrite: (page, offset, from, length) =>
+        core.tier.write(page, offset, from, length),
+      tierPrefetch: (places, count) => core.tier.prefetch(places, count),
+      tierRelease: (ofHeap) => core.tier.onSurplus(ofHeap !== 0),
+      tierGrow: () => core.tier.grow(),
+      tierFailed: () => {
+        throw core.fetchErrors!.outOfMemory();
+      },
+    };
+    const env = { memory, abort: () => {} };
+    const instance = await WebAssembly.instantiate(module, { env, host });
     const x = fastExports<Exports>(instance);
-    const core = new Core(memory, x, hasSlots);
-    started.core = core;
+    const core: Core = new Core(memory, x, hasSlots);
     const words = new DataView(seed.buffer, seed.byteOffset);
     x.memoryInit();
     core.refreshViews();

@@ -20,7 +20,6 @@ interface LocalExpiry {
   readonly whenMs: number;
 }
 
-/** See the top of the file. */
 export class LocalExpiries {
   readonly #core: Core;
   readonly #keyspace: ExpiringKeyspace;

@@ -422,19 +422,13 @@ export class Keyspace {
    * least a few. Returns true while there are more.
    */
   expireDue(db: number, isTimeUp: () => boolean): boolean {
-    const before = this.stats.expiredKeys;
-    const isMore = this.#expireDue(db, isTimeUp);
-    this.stats.expiredKeysUnasked += this.stats.expiredKeys - before;
-    return isMore;
-  }
-
-  #expireDue(db: number, isTimeUp: () => boolean): boolean {
     const x = this.core.x;
     const quiet = !this.effects.isRecording && !this.isHeard("expired");
     do {
       if (quiet) {
         const removed = x.expireBatch(db, EXPIRE_BATCH);
         this.stats.expiredKeys += removed;
+        this.stats.expiredKeysUnasked += removed;
         if (removed < EXPIRE_BATCH) return false;
         continue;
       }
@@ -442,6 +436,7 @@ export class Keyspace {
         const entry = x.nextExpired(db);
         if (entry === 0) return false;
         this.expireEntry(db, entry);
+        this.stats.expiredKeysUnasked++;
       }
     } while (!isTimeUp());
     return x.nextExpired(db) !== 0;

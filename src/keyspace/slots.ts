@@ -60,7 +60,7 @@ interface SlotKeyspace {
   need(result: number): number;
 }
 
-/** See the top of the file. Slots are numbers below {@linkcode SLOT_COUNT}. */
+/** The keys of each hash slot. Slots are numbers below {@linkcode SLOT_COUNT}. */
 export class SlotKeys {
   readonly #keyspace: SlotKeyspace;
   /** As `setStates` gave them, and a byte a slot that `pin` has set. */

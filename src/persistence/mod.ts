@@ -14,7 +14,6 @@ export {
   RenewedTables,
   repairReport,
   repairStore,
-  restore,
   serveTables,
   StoredKeys,
   type TablesInstance,

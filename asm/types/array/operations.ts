@@ -1,6 +1,6 @@
 /** The operations of arrays (types/table.ts). */
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedOwn } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
 import { pagedUsage } from "../../paged/value";
@@ -85,7 +85,7 @@ export function registerArray(): void {
   const paged = pagedOperations(TYPE_ARRAY);
   paged.weight = arrayWeight;
   paged.create = pagedArrayNew;
-  paged.absorb = (value: u32, entry: u32, progress: Absorption): bool => pagedAbsorb(value, valuePtr(entry), progress);
+  paged.bulkLoad = (value: u32, entry: u32, progress: BulkLoad): bool => pagedAbsorb(value, valuePtr(entry), progress);
   paged.savePiece = savePiece;
   paged.loadRest = pagedArrayLoaded;
   addArrayKernels();

@@ -1,6 +1,6 @@
 /** Paged arrays as a whole: their heads, and the conversion of an array in memory. */
 import { valuePtr } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedCheck } from "../../paged/check";
 import { HEAD_REST, pagedOwn, pagedRest, pagedTree, TREE_COUNTED, TREE_KEY_64, treeLength } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew, treeInit } from "../../paged/value";
@@ -76,7 +76,7 @@ export function arrayWeight(entry: u32): f64 {
 }
 
 /** Adds the values and the cursor of an array in memory; false if an index has a value already. */
-export function pagedAbsorb(paged: u32, source: u32, progress: Absorption): bool {
+export function pagedAbsorb(paged: u32, source: u32, progress: BulkLoad): bool {
   const array = pagedOwn(paged);
   if (arrayCount(array) == 0) store<u8>(array, <u8>arrayBits(source), ARRAY_BITS);
   const cursor = load<u64>(source, ARRAY_CURSOR);

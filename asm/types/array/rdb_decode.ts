@@ -1,6 +1,6 @@
 /** Arrays from RDB: the form of Redis 8.8. */
 import { ENCODING_PAGED } from "../../keyspace/entry";
-import { atOnce } from "../../paged/absorption";
+import { atOnce } from "../../paged/bulk_load";
 import { pagingBytes } from "../../paged/value";
 import { loaded } from "../table";
 import { arrayNew, arrayPutWord } from "./array";

@@ -43,7 +43,7 @@ import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
 import { pagedOperations } from "../../paged/operations";
 import { pagedFieldsNew, pagedFieldsProbe } from "./paged";
-import { hashAbsorb, hashWeight, loadBegin } from "./paged_convert";
+import { hashBulkLoad, hashWeight, loadBegin } from "./paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "./paged_save";
 
 @unmanaged
@@ -122,7 +122,7 @@ export function registerHash(): void {
   const paged = pagedOperations(TYPE_HASH);
   paged.weight = hashWeight;
   paged.create = (): u32 => pagedFieldsNew(TYPE_HASH);
-  paged.absorb = hashAbsorb;
+  paged.bulkLoad = hashBulkLoad;
   paged.probe = pagedFieldsProbe;
   paged.savePiece = savePiece;
   addHashKernels();

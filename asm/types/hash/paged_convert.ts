@@ -1,6 +1,6 @@
 /** How hashes and sets in other encodings become paged: when they grow, and while they load. */
 import { ENCODING_HASHTABLE, entryEncoding, valuePtr } from "../../keyspace/entry";
-import { Absorption, atOnce } from "../../paged/absorption";
+import { BulkLoad, atOnce } from "../../paged/bulk_load";
 import { addInHashOrder } from "../../paged/hash_order";
 import { pagesInTier } from "../../paged/tier_swap";
 import { nameHash, pagedFreeSome, pagingBytes } from "../../paged/value";
@@ -45,7 +45,7 @@ export function hashWeight(entry: u32): f64 {
   return entryEncoding(entry) == ENCODING_HASHTABLE ? dictWeight(tableDict(valuePtr(entry)), true) : 0;
 }
 
-function absorbElement(paged: u32, element: u32, table: u32): bool {
+function bulkLoadElement(paged: u32, element: u32, table: u32): bool {
   if (table == 0) return pagedAdd(paged, memberKey(element), memberKeyLength(element), 0, 0, 0);
   const value = fieldValue(element);
   const whenMs = tableWhen(table, element);
@@ -61,22 +61,22 @@ function elementHash(element: u32, table: u32): u64 {
  * Adds the fields in the dict of a table, or the members of a dict if `table` is 0; false
  * at a duplicate. It leaves the walks of hashes and sets alone.
  */
-export function absorbDict(paged: u32, dict: u32, table: u32, progress: Absorption): bool {
-  if (pagesInTier) return addInHashOrder(paged, dict, table, elementHash, absorbElement, progress);
+export function bulkLoadDict(paged: u32, dict: u32, table: u32, progress: BulkLoad): bool {
+  if (pagesInTier) return addInHashOrder(paged, dict, table, elementHash, bulkLoadElement, progress);
   for (let position: u32 = 0; position < walkEnd(dict); position++) {
     for (let bucket = walkBucket(dict, position); bucket != 0; bucket = hasChild(bucket) ? childOf(bucket) : 0) {
       for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-        if (!absorbElement(paged, load<u32>(slotAddress(bucket, ctz(slots))), table)) return false;
+        if (!bulkLoadElement(paged, load<u32>(slotAddress(bucket, ctz(slots))), table)) return false;
       }
     }
   }
   return true;
 }
 
-/** `absorb` of paged/operations.ts, for a hash or for a set that is a table. */
-export function hashAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
+/** `bulkLoad` of paged/operations.ts, for a hash or for a set that is a table. */
+export function hashBulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   const value = valuePtr(entry);
-  if (isTable(entryEncoding(entry))) return absorbDict(paged, tableDict(value), value, progress);
+  if (isTable(entryEncoding(entry))) return bulkLoadDict(paged, tableDict(value), value, progress);
   const step = entryEncoding(entry) == ENCODING_LISTPACK_EX ? EXPIRY_STEP : PLAIN_STEP;
   for (let at = lpFirst(value); at != 0; at = packNext(value, at, step)) {
     const whenMs = packWhen(value, at, step);
@@ -120,7 +120,7 @@ export function loadField(table: u32, name: u32, nameLength: u32, value: u32, le
   if (loadedBytes < pagingBytes) return;
   replacedTable = table;
   loadedPaged = pagedFieldsNew(loadingTag);
-  if (!absorbDict(loadedPaged, tableDict(table), table, atOnce())) unreachable();
+  if (!bulkLoadDict(loadedPaged, tableDict(table), table, atOnce())) unreachable();
 }
 
 /** The value that has been loaded: the table, or `loadedPaged`. After a problem both are freed, and it is 0. */

@@ -6,7 +6,6 @@ export {
   jsonFindRank,
   jsonFirstRank,
   jsonFragmentBytes,
-  jsonHasLongStrings,
   jsonInsertElement,
   jsonMemberAt,
   jsonMemberLength,

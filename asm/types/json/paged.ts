@@ -64,13 +64,6 @@ export function jsonFragmentBytes(): u32 {
   return pagingIsEager() ? EAGER_FRAGMENT_BYTES : FRAGMENT_BYTES;
 }
 
-let hasLongStrings: bool = false;
-
-/** Whether a long string has been paged since the start, which an earlier release cannot read. */
-export function jsonHasLongStrings(): bool {
-  return hasLongStrings;
-}
-
 /** A document without a root. */
 export function jsonPagesNew(): u32 {
   const paged = pagedNew(TYPE_JSON);
@@ -178,7 +171,6 @@ function textBytesOf(member: u32, length: u32): i64 {
 function admit(paged: u32, member: u32, length: u32): f64 {
   addTo(pagedOwn(paged), textBytesOf(member, length));
   if (memberHasText(member)) return 0;
-  if (<u32>load<u8>(member) == JSON_STRING) hasLongStrings = true;
   const container = <f64>addTo(pagedOwn(paged) + 8, 1);
   store<f64>(member + JSON_MEMBER_HEAD_BYTES + memberKeyBytes(member), container);
   return container;

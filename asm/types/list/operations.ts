@@ -2,7 +2,7 @@
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedOperations } from "../../paged/operations";
 import {
   RDB_LIST,
@@ -105,7 +105,7 @@ function sortElements(entry: u32): bool {
   return found == 0;
 }
 
-function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+function bulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   pagedAppendNodes(paged, listOf(entry), progress);
   return true;
 }
@@ -124,7 +124,7 @@ export function registerList(): void {
   const paged = pagedOperations(TYPE_LIST);
   paged.weight = listWeight;
   paged.create = pagedListNew;
-  paged.absorb = absorb;
+  paged.bulkLoad = bulkLoad;
   paged.savePiece = savePiece;
   registerRdbType(TYPE_LIST, RDB_LIST);
   registerRdbType(TYPE_LIST, RDB_LIST_ZIPLIST);

@@ -1,6 +1,6 @@
 /** Paged lists as a whole: conversion from the other encodings, RDB, and commands that recreate them. */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { CURSOR_BYTES, cursorNext, cursorValue, cursorValueLength, treeSelect } from "../../paged/cursor";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { treeLength } from "../../paged/layout";
@@ -30,7 +30,7 @@ export function listWeight(entry: u32): f64 {
 }
 
 /** Appends the elements of a list of nodes to a paged list. */
-export function pagedAppendNodes(paged: u32, list: u32, progress: Absorption): void {
+export function pagedAppendNodes(paged: u32, list: u32, progress: BulkLoad): void {
   let node = progress.place == 0 ? listHead(list) : <u32>progress.place;
   for (; node != 0 && !progress.pausesAt(paged, node); node = nodeNext(node)) {
     listWalkOneNode(node);

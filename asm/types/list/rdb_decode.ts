@@ -1,7 +1,7 @@
 /** Lists from RDB. */
 import { free } from "../../base/memory";
 import { ENCODING_PAGED } from "../../keyspace/entry";
-import { atOnce } from "../../paged/absorption";
+import { atOnce } from "../../paged/bulk_load";
 import {
   finishedEncoding,
   listFinish,

@@ -7,10 +7,10 @@
  * `buildBegin` frees any other.
  */
 import { ENCODING_HASHTABLE, ENCODING_PAGED } from "../../keyspace/entry";
-import { atOnce } from "../../paged/absorption";
+import { atOnce } from "../../paged/bulk_load";
 import { pagingBytes } from "../../paged/value";
 import { pagedFieldsNew } from "../hash/paged";
-import { absorbDict, FIELD_OVERHEAD_BYTES } from "../hash/paged_convert";
+import { bulkLoadDict, FIELD_OVERHEAD_BYTES } from "../hash/paged_convert";
 import {
   memberAdd,
   setFreeSome,
@@ -63,7 +63,7 @@ function afterAdd(added: i32, length: u32): void {
   builtBytes += <f64>length + FIELD_OVERHEAD_BYTES;
   if (workEncoding != ENCODING_HASHTABLE || builtBytes < pagingBytes) return;
   const paged = pagedFieldsNew(TYPE_SET);
-  if (!absorbDict(paged, workPtr, 0, atOnce())) unreachable();
+  if (!bulkLoadDict(paged, workPtr, 0, atOnce())) unreachable();
   freeLoose();
   workOn(ENCODING_PAGED, paged);
 }

@@ -8,7 +8,7 @@ import {
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import {
   RDB_SET,
   RDB_SET_INTSET,
@@ -41,7 +41,7 @@ import { writeSet } from "./rewrite";
 import { TYPE_SET } from "./tag";
 import { pagedOperations } from "../../paged/operations";
 import { pagedAdd, pagedFieldsNew, pagedFieldsProbe } from "../hash/paged";
-import { absorbDict, dictWeight, hashAbsorb } from "../hash/paged_convert";
+import { bulkLoadDict, dictWeight, hashBulkLoad } from "../hash/paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
 import { tableDict } from "../../structures/field_table/table";
 
@@ -112,9 +112,9 @@ function weight(entry: u32): f64 {
   return encoding == ENCODING_HASHTABLE ? dictWeight(valuePtr(entry), false) : 0;
 }
 
-function absorb(paged: u32, entry: u32, progress: Absorption): bool {
-  if (entryEncoding(entry) == ENCODING_TABLE) return hashAbsorb(paged, entry, progress);
-  if (entryEncoding(entry) == ENCODING_HASHTABLE) return absorbDict(paged, valuePtr(entry), 0, progress);
+function bulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
+  if (entryEncoding(entry) == ENCODING_TABLE) return hashBulkLoad(paged, entry, progress);
+  if (entryEncoding(entry) == ENCODING_HASHTABLE) return bulkLoadDict(paged, valuePtr(entry), 0, progress);
   eachBegin(entryEncoding(entry), valuePtr(entry));
   while (eachNext()) {
     viewAsText();
@@ -142,7 +142,7 @@ export function registerSet(): void {
   const paged = pagedOperations(TYPE_SET);
   paged.weight = weight;
   paged.create = (): u32 => pagedFieldsNew(TYPE_SET);
-  paged.absorb = absorb;
+  paged.bulkLoad = bulkLoad;
   paged.probe = pagedFieldsProbe;
   paged.savePiece = savePiece;
   registerRdbType(TYPE_SET, RDB_SET);

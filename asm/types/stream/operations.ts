@@ -18,7 +18,7 @@ import { extractStreamPiece } from "./extract";
 import { streamOf } from "./layout";
 import { streamCopy, streamFreeSome, streamLength, streamUsage } from "./mod";
 import {
-  pagedStreamAbsorb,
+  pagedStreamBulkLoad,
   pagedStreamCopy,
   pagedStreamFreeSome,
   pagedStreamNew,
@@ -104,7 +104,7 @@ export function registerStream(): void {
   useThirdTree(TYPE_STREAM);
   paging.weight = streamWeight;
   paging.create = pagedStreamNew;
-  paging.absorb = pagedStreamAbsorb;
+  paging.bulkLoad = pagedStreamBulkLoad;
   paging.savePiece = encodeStreamPiece;
   paging.saveRest = encodeRest;
   paging.loadRest = decodeRest;

@@ -12,7 +12,7 @@
 import { attempt } from "../../base/attempt";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew } from "../../paged/value";
@@ -83,11 +83,11 @@ export function pagedStreamAround(stream: u32): bool {
 /**
  * Copies a whole stream into an empty paged one.
  *
- * A long RDB record is not absorbed piece after piece, because its trailer describes all
+ * A long RDB record is not bulk-loaded piece after piece, because its trailer describes all
  * of its nodes. rdb/load_pieces.ts reads it straight into the rest of an empty paged stream:
  * `readNodes` for each run of nodes, and then `readTrailerStart` (rdb_decode.ts).
  */
-export function pagedStreamAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
+export function pagedStreamBulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   const from = valuePtr(entry);
   const to = pagedRest(paged);
   if (pagesOf(from) != 0) unreachable();

@@ -4,7 +4,7 @@ import { alloc, usableSize } from "../../base/memory";
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { ENCODING_PAGED, ENCODING_RAW, entryBody, entryBodyBytes, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { entryFreeValue, entryLength, isLongString } from "../../keyspace/entry_value";
-import { ABSORBED_STEP_BYTES, Absorption } from "../../paged/absorption";
+import { BULK_STEP_BYTES, BulkLoad } from "../../paged/bulk_load";
 import { pagedBytesCheck, pagedSaveBytes } from "../../paged/bytes";
 import { pagedOperations } from "../../paged/operations";
 import { pagesInTier } from "../../paged/tier_swap";
@@ -117,12 +117,12 @@ function weight(entry: u32): f64 {
   return gains && !hllLooksRight(valuePtr(entry), length) ? <f64>length : 0;
 }
 
-function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+function bulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   const text = stringView(entry);
   const length = stringViewLength();
-  for (let at = <u32>progress.place; at < length && !progress.pausesAt(paged, at); at += ABSORBED_STEP_BYTES) {
-    pagedWrite(paged, pagedStringLength(paged), text + at, min<u32>(length - at, ABSORBED_STEP_BYTES));
-    progress.spend(ABSORBED_STEP_BYTES);
+  for (let at = <u32>progress.place; at < length && !progress.pausesAt(paged, at); at += BULK_STEP_BYTES) {
+    pagedWrite(paged, pagedStringLength(paged), text + at, min<u32>(length - at, BULK_STEP_BYTES));
+    progress.spend(BULK_STEP_BYTES);
   }
   return true;
 }
@@ -142,7 +142,7 @@ export function registerString(): void {
   const paging = pagedOperations(TYPE_STRING);
   paging.weight = weight;
   paging.create = pagedStringNew;
-  paging.absorb = absorb;
+  paging.bulkLoad = bulkLoad;
   paging.savePiece = savePiece;
   addReadingKernel("get", laneGet);
   addKeepingKernel("set", laneSet);

@@ -4,7 +4,7 @@ import { DefragCursor } from "../../base/relocation";
 import { digestClear, digestMix, digestXorDigest } from "../../base/sha1";
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { entryLength } from "../../keyspace/entry_value";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedCheck } from "../../paged/check";
 import { pagedRest } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
@@ -66,7 +66,7 @@ function digestMemberOfPiece(member: u64, digest: u32): void {
   if (!piece.hasMore && !pieceEndsAt(digestedRank++)) digestMember(member, digest);
 }
 
-function absorb(paged: u32, entry: u32, progress: Absorption): bool {
+function bulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   let rank = <u32>progress.place;
   do {
     rank = walkPiece(entry, rank, (member: u64, paged: u32): void => {
@@ -136,7 +136,7 @@ export function registerSuggestions(): void {
   const paged = pagedOperations(TYPE_SUGGESTIONS);
   paged.weight = (entry: u32): f64 => largeWeight(valuePtr(entry));
   paged.create = pagedDictionaryNew;
-  paged.absorb = absorb;
+  paged.bulkLoad = bulkLoad;
   paged.savePiece = (entry: u32, _rdbType: u32): bool => {
     goOnAt(0, savePieceAt(entry, place));
     return place != 0;

@@ -5,7 +5,7 @@ import { DefragCursor } from "../../base/relocation";
 import { digestMix, digestMixNumber } from "../../base/sha1";
 import { addKeepingKernel } from "../../commands/kernels";
 import { ENCODING_PAGED, ENCODING_RAW } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedBytesNew } from "../../paged/bytes";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest, restOf } from "../../paged/layout";
@@ -44,7 +44,7 @@ function restLike(paged: u32, digest: TDigest): u32 {
 }
 
 /** It never pauses, because a digest has at most 10 MB. */
-function absorb(paged: u32, entry: u32, _progress: Absorption): bool {
+function bulkLoad(paged: u32, entry: u32, _progress: BulkLoad): bool {
   if (restLike(paged, tDigestOf(entry)) == 0) hostPageFailed(PAGE_NO_MEMORY);
   pageOut(changetype<TDigest>(pagedRest(paged)), tDigestOf(entry));
   return true;
@@ -141,7 +141,7 @@ export function registerTDigest(): void {
   const paged = pagedOperations(TYPE_T_DIGEST);
   paged.weight = (entry: u32): f64 => <f64>bytesFor(tDigestOf(entry).count) * WEIGHT_SHARE;
   paged.create = (): u32 => pagedBytesNew(TYPE_T_DIGEST);
-  paged.absorb = absorb;
+  paged.bulkLoad = bulkLoad;
   paged.savePiece = (entry: u32, _rdbType: u32): bool => {
     saveDigest(tDigestOf(entry));
     return false;

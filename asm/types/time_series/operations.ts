@@ -17,7 +17,7 @@ import { chunkBytes, SAMPLE_BYTES } from "./chunk";
 import { chunkIsValid } from "./decoder";
 import { laneTsAdd, laneTsGet } from "./lane";
 import { nextRule, retainedFrom, Rule, Series, seriesOf, seriesOfValue, TEXT_HEADER_BYTES, textBytes } from "./layout";
-import { pagedSeriesAbsorb, pagedSeriesCopy, pagedSeriesFreeSome, pagedSeriesNew } from "./paged";
+import { pagedSeriesBulkLoad, pagedSeriesCopy, pagedSeriesFreeSome, pagedSeriesNew } from "./paged";
 import { loadSeriesPart } from "./rdb_decode";
 import { MODULE_TYPE, VERSIONS_READ } from "./rdb_fields";
 import { scan } from "./scan";
@@ -169,7 +169,7 @@ export function registerTimeSeries(): void {
   const paged = pagedOperations(TYPE_TIME_SERIES);
   paged.weight = (entry: u32): f64 => <f64>changetype<Series>(valuePtr(entry)).treeBytes;
   paged.create = pagedSeriesNew;
-  paged.absorb = pagedSeriesAbsorb;
+  paged.bulkLoad = pagedSeriesBulkLoad;
   paged.savePiece = saveSeriesPiece;
   paged.loadPart = loadSeriesPart;
   paged.saveRest = saveRest;

@@ -6,7 +6,7 @@
 import { need } from "../../paged/host";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { HEAD_REST, pagedRest, pagedTree, TREE_KEY_64 } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew, treeInit } from "../../paged/value";
 import { idFirst, idNext } from "../../structures/id_tree";
@@ -39,7 +39,7 @@ export function pagedSeriesNew(): u32 {
 }
 
 /** Copies a whole series into an empty paged one. */
-export function pagedSeriesAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
+export function pagedSeriesBulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   const from = valuePtr(entry);
   const to = changetype<Series>(pagedRest(paged));
   let block = <u32>progress.place;

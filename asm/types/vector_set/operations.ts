@@ -12,7 +12,7 @@ import { setCount } from "./layout";
 import { vectorSetCopy, vectorSetFreeSome, vectorSetUsage } from "./mod";
 import {
   loadRest,
-  pagedSetAbsorb,
+  pagedSetBulkLoad,
   pagedSetCopy,
   pagedSetFreeSome,
   pagedSetNew,
@@ -79,7 +79,7 @@ export function registerVectorSet(): void {
   const paged = pagedOperations(TYPE_VECTOR_SET);
   paged.weight = vectorSetWeight;
   paged.create = pagedSetNew;
-  paged.absorb = pagedSetAbsorb;
+  paged.bulkLoad = pagedSetBulkLoad;
   paged.savePiece = encodePiece;
   paged.loadPart = loadSetPart;
   paged.saveRest = saveRest;

@@ -5,7 +5,7 @@
 import { usableSize } from "../../base/memory";
 import { valuePtr } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { hostPageFailed, PAGE_NO_MEMORY } from "../../paged/host";
 import { HEAD_REST, pagedRest, pagedTree, treeLength } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedNew, pagedUsage } from "../../paged/value";
@@ -53,7 +53,7 @@ function giveRest(paged: u32, set: u32, count: u32): u32 {
 }
 
 /** Copies a whole set into a new head. Part 0 has the nodes, and part 1 the names. */
-export function pagedSetAbsorb(paged: u32, entry: u32, progress: Absorption): bool {
+export function pagedSetBulkLoad(paged: u32, entry: u32, progress: BulkLoad): bool {
   const set = valuePtr(entry);
   const rest = pagedRest(paged) == 0 ? giveRest(paged, set, 0) : pagedRest(paged);
   for (let number = <u32>progress.place; progress.part == 0 && number < setCount(set); number++) {

@@ -5,7 +5,7 @@
  */
 import { siphash } from "../../base/siphash";
 import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
-import { atOnce } from "../../paged/absorption";
+import { atOnce } from "../../paged/bulk_load";
 import { dictScan, emittedAt, emittedCount, emittedLost, emittedReset } from "../../structures/dict/dict_scan";
 import { valueFree } from "../value";
 import { largeAdd, largeAddUnordered, largeDict, largeLength, largeNew, largeOrder, largeWeight } from "./large";

@@ -6,7 +6,7 @@ import {
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import { pagedOperations } from "../../paged/operations";
 import {
   RDB_ZSET,
@@ -25,7 +25,7 @@ import { addRangeKernels } from "./lane_range";
 import { largeDict, largeWeight } from "./large";
 import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
 import { pagedCreate, pagedProbe } from "./paged";
-import { pagedAbsorb } from "./paged_fill";
+import { pagedBulkLoad } from "./paged_fill";
 import { pagedRewrite, pagedSave, pagedSavePiece } from "./paged_save";
 import { decodeScored, scoredEncoding } from "./rdb_decode";
 import { encodeLargeAfter, encodeScored } from "./rdb_encode";
@@ -101,8 +101,8 @@ function registerPaging(): void {
   paging.weight = (entry: u32): f64 =>
     entryEncoding(entry) == ENCODING_SKIPLIST ? largeWeight(valuePtr(entry)) : 0;
   paging.create = pagedCreate;
-  paging.absorb = (paged: u32, entry: u32, progress: Absorption): bool =>
-    pagedAbsorb(paged, entryEncoding(entry), valuePtr(entry), progress);
+  paging.bulkLoad = (paged: u32, entry: u32, progress: BulkLoad): bool =>
+    pagedBulkLoad(paged, entryEncoding(entry), valuePtr(entry), progress);
   paging.probe = pagedProbe;
   paging.savePiece = savePiece;
 }

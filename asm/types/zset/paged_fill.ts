@@ -1,6 +1,6 @@
 /** Filling paged sorted sets that nobody sees yet. The undo log is suspended. */
 import { ENCODING_LISTPACK } from "../../keyspace/entry";
-import { Absorption } from "../../paged/absorption";
+import { BulkLoad } from "../../paged/bulk_load";
 import {
   CURSOR_BYTES,
   cursorName,
@@ -44,7 +44,7 @@ function addByMember(paged: u32, element: u32, _large: u32): bool {
 }
 
 /** Adds a large set to one tree, without the shared walk; false if the tree has one of the keys. */
-export function pagedAddLarge(paged: u32, index: u32, large: u32, progress: Absorption): bool {
+export function pagedAddLarge(paged: u32, index: u32, large: u32, progress: BulkLoad): bool {
   if (pagesInTier && index == BY_MEMBER) {
     return addInHashOrder(paged, largeDict(large), large, memberHash, addByMember, progress);
   }
@@ -60,7 +60,7 @@ export function pagedAddLarge(paged: u32, index: u32, large: u32, progress: Abso
 }
 
 /** Adds the elements of a set that is not paged; false if a member is there already. */
-export function pagedAbsorb(paged: u32, encoding: u32, value: u32, progress: Absorption): bool {
+export function pagedBulkLoad(paged: u32, encoding: u32, value: u32, progress: BulkLoad): bool {
   if (encoding != ENCODING_LISTPACK) {
     if (progress.part == 0) {
       if (!pagedAddLarge(paged, BY_MEMBER, value, progress)) return false;

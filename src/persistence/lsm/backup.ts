@@ -11,7 +11,6 @@ import {
   writeWholeManifest,
 } from "./manifest.ts";
 import { manifestName, tableName } from "./names.ts";
-import { readState } from "./recovery.ts";
 
 const COPY_BYTES = 1024 * 1024;
 
@@ -107,18 +106,6 @@ async function fill(
     { ...state, nextNumber: number + 1 },
     checksum,
   );
-}
-
-/** Makes `to` a copy of the store in `from`, which nobody may have open for writing. */
-export async function restore(
-  files: Files,
-  from: string,
-  to: string,
-  checksum: Checksum,
-): Promise<void> {
-  const contents = readState(files, from, checksum);
-  if (contents === null) throw new LsmUnusable(`${from} is not an LSM store`);
-  await backUp(files, from, to, contents.state, checksum);
 }
 
 async function linkOrCopy(

@@ -35,6 +35,37 @@ interface OpenTable {
   isUsed: boolean;
 }
 
+/** A block's table, its offset and stored length there, and its heat in the cache. */
+type Block = [number: number, offset: number, stored: number, heat: number];
+
+/** The block that the module has asked for with NEED. */
+export function neededBlock({ x }: LsmCore): Block {
+  return [
+    x.neededTable() >>> 0,
+    x.neededOffset() >>> 0,
+    x.neededLength() >>> 0,
+    x.neededHeat(),
+  ];
+}
+
+/** The error for the block that the module has reported with CORRUPT. */
+export function invalidBlock({ x }: LsmCore): LsmCorruption {
+  const name = tableName(x.failedTable() >>> 0);
+  return new LsmCorruption(name, x.failedOffset() >>> 0, "invalid block");
+}
+
+/** Throws `LsmCorruption` if a read has not given all of a block. */
+function checkLength(
+  number: number,
+  offset: number,
+  stored: number,
+  count: number,
+): void {
+  if (count >= stored) return;
+  const problem = `the file is truncated: ${stored - count} bytes are missing`;
+  throw new LsmCorruption(tableName(number), offset, problem);
+}
+
 /** Counts of what was read from files. */
 export interface ReadFigures {
   reads: number;
@@ -191,10 +222,7 @@ export class BlockFiles {
    * @param defers asked before a read that is known to wait for a device; if it agrees, the result is 0
    */
   loadNeededNow(defers?: () => boolean): number {
-    const { x } = this.#core;
-    const number = x.neededTable() >>> 0;
-    const offset = x.neededOffset() >>> 0;
-    const stored = x.neededLength() >>> 0;
+    const [number, offset, stored] = neededBlock(this.#core);
     const heat = this.#neededHeat();
     if (this.#cachedReads === "unknown") this.#probe(number, offset);
     const block = this.loadNeededCached();
@@ -205,13 +233,10 @@ export class BlockFiles {
 
   /** {@linkcode loadNeededNow} from the secondary cache or the page cache; 0 if the block may be in neither. */
   loadNeededCached(): number {
-    const { x } = this.#core;
-    const number = x.neededTable() >>> 0;
-    const offset = x.neededOffset() >>> 0;
+    const [number, offset, stored] = neededBlock(this.#core);
     const heat = this.#neededHeat();
     const block = this.#loadSecondary(number, offset, heat);
     if (block !== 0 || !this.detectsMisses) return block;
-    const stored = x.neededLength() >>> 0;
     const scratch = this.#core.scratch(stored);
     const bytes = this.#core.view(scratch, stored);
     if (!this.#table(number).file.readCachedAt!(bytes, offset)) return 0;
@@ -226,15 +251,13 @@ export class BlockFiles {
   loadNeededOrPrefetch(): number | Promise<void> {
     const block = this.loadNeededCached();
     if (block !== 0) return block;
-    const { x } = this.#core;
-    const number = x.neededTable() >>> 0;
-    const offset = x.neededOffset() >>> 0;
+    const [number, offset, stored, heat] = neededBlock(this.#core);
     const key = `${number}:${offset}`;
     if (this.#prefetched.has(key)) return this.loadNeededNow();
     if (this.#prefetched.size === PREFETCHED_MAX) this.#prefetched.clear();
     this.#prefetched.add(key);
-    return this.load(number, offset, x.neededLength() >>> 0, x.neededHeat())
-      .then((loaded) => x.cacheUnpin(loaded), () => {});
+    return this.load(number, offset, stored, heat)
+      .then((loaded) => this.#core.x.cacheUnpin(loaded), () => {});
   }
 
   /** Tests for reads from the page cache with a byte that has just been read. */
@@ -307,13 +330,7 @@ export class BlockFiles {
   #count(number: number, offset: number, wanted: number, got: number): void {
     this.figures.reads++;
     this.figures.readBytes += got;
-    if (got < wanted) {
-      throw new LsmCorruption(
-        tableName(number),
-        offset,
-        `the file is truncated: ${wanted - got} bytes are missing`,
-      );
-    }
+    checkLength(number, offset, wanted, got);
   }
 
   /** Admits a block as it was stored; returns its address, pinned. */
@@ -417,12 +434,7 @@ export class ReadAhead {
   }
 
   /** As `BlockFiles.loadNow`. */
-  loadNow(
-    number: number,
-    offset: number,
-    stored: number,
-    heat: number,
-  ): number {
+  loadNow([number, offset, stored, heat]: Block): number {
     const have = this.#find(number, offset, stored);
     if (have !== null) return this.#source.admit(number, offset, have, heat);
     if (heat >= HEAT_PARTITION || stored > HUGE_BYTES) {
@@ -434,12 +446,7 @@ export class ReadAhead {
   }
 
   /** As `BlockFiles.load`. */
-  async load(
-    number: number,
-    offset: number,
-    stored: number,
-    heat: number,
-  ): Promise<number> {
+  async load([number, offset, stored, heat]: Block): Promise<number> {
     const have = this.#find(number, offset, stored);
     if (have !== null) return this.#source.admit(number, offset, have, heat);
     if (heat >= HEAT_PARTITION || stored > HUGE_BYTES) {
@@ -466,13 +473,7 @@ export class ReadAhead {
     count: number,
     heat: number,
   ): number {
-    if (count < stored) {
-      throw new LsmCorruption(
-        tableName(number),
-        offset,
-        `the file is truncated: ${stored - count} bytes are missing`,
-      );
-    }
+    checkLength(number, offset, stored, count);
     // The last one used stands at the end; a table that was left stands first.
     this.#ahead.set(number, { offset, bytes: bytes.subarray(0, count) });
     if (this.#ahead.size > AHEAD_TABLES_MAX) {

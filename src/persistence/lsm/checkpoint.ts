@@ -36,7 +36,7 @@ export interface CheckpointParts {
   onFailed(): void;
 }
 
-/** See the top of the file. It is no file, but written like one. */
+/** The destination of a snapshot of the dirty keys. It is no file, but written like one. */
 export class Checkpoint {
   readonly format = "store";
   readonly #parts: CheckpointParts;

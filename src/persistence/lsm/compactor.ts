@@ -259,9 +259,7 @@ export class Compactor {
     }
     await this.#commit(done, written.tables, state);
     this.#counters.compactions++;
-    this.#counters.compactedReadBytes += written.readBytes;
     this.#counters.compactedWrittenBytes += sumBytes(written.tables);
-    this.#counters.tombstonesLeftOut += written.skipped;
   }
 
   /** `before` is the state from which the task was picked. */
@@ -299,6 +297,5 @@ export class Compactor {
         .map(({ number }) => number);
       return { ...edit, dropsRemoved };
     });
-    if (task.isMove) this.#counters.moves++;
   }
 }

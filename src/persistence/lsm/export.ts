@@ -3,16 +3,14 @@
  * turns, of a checkpoint made for it; or at once, of what is in memory and what is not.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
+import type { Clock, Files } from "../../base/interfaces.ts";
 import type { Core } from "../../core/mod.ts";
 import type { TypeTable } from "../../keyspace/mod.ts";
 import { selectBytes } from "../rdb/bytes.ts";
-import type { RdbFile } from "../rdb/file.ts";
+import { RdbFile, type RdbFileOptions } from "../rdb/file.ts";
 import type { RecordOutput } from "../rdb/frame.ts";
-import type { SnapshotFile } from "../rdb/save.ts";
 import {
   countKeys,
-  type Snapshot,
   SnapshotAborted,
   type SnapshotAccess,
 } from "../snapshots/snapshot.ts";
@@ -46,10 +44,7 @@ export interface ExportParts {
 }
 
 /** Dependencies of a file of what is in memory and what is not. */
-interface WholeFileParts
-  extends Pick<ExportParts, "core" | "types" | "keys" | "access"> {
-  readonly file: RdbFile;
-}
+type WholeFileParts = Pick<ExportParts, "core" | "types" | "keys" | "access">;
 
 /** BGSAVE: waits for a checkpoint, then writes what the store has of that moment. */
 export class BackgroundExport {
@@ -60,7 +55,7 @@ export class BackgroundExport {
   /** Nothing is serialised early. */
   readonly keptBytes = 0;
   readonly #parts: ExportParts;
-  #settle!: { resolve: () => void; reject: (error: unknown) => void };
+  readonly #settle = Promise.withResolvers<void>();
   readonly #checkpoint: CheckpointWaiter;
   #scan: Scan | undefined = undefined;
   /** The number of the page reader for the version that the scan sees; 0 before it. */
@@ -72,9 +67,7 @@ export class BackgroundExport {
 
   constructor(parts: ExportParts) {
     this.#parts = parts;
-    this.done = new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
-    });
+    this.done = this.#settle.promise;
     this.#checkpoint = {
       begun: () => this.#fix(),
       stored: (mark) => this.#begin(mark),
@@ -163,15 +156,15 @@ export class BackgroundExport {
     }).writes(db, entries);
     for (const written of this.#writes) {
       await written;
-      await this.#giveWay(0);
+      await this.#yield(0);
       if (this.#isOver) return false;
     }
     this.keysDone += entries.length;
-    if (delay > 0) await this.#giveWay(delay * entries.length / 1000);
+    if (delay > 0) await this.#yield(delay * entries.length / 1000);
     return hasMore && !this.#isOver;
   }
 
-  #giveWay(waitMs: number): Promise<void> {
+  #yield(waitMs: number): Promise<void> {
     return new Promise((resolve) => {
       if (waitMs > 0) setTimeout(resolve, waitMs);
       else this.#parts.afterWaitingEvents(resolve);
@@ -198,40 +191,24 @@ export class BackgroundExport {
 }
 
 /** SAVE: behind the snapshot of what is in memory comes what is in the store only. */
-export class WholeFile implements SnapshotFile {
-  readonly format = "rdb";
+export class WholeFile extends RdbFile {
   readonly #parts: WholeFileParts;
 
-  constructor(parts: WholeFileParts) {
+  constructor(parts: WholeFileParts, files: Files, options: RdbFileOptions) {
+    super(parts.core, files, options);
     this.#parts = parts;
   }
 
-  writeHeader(snapshot: Snapshot): void {
-    this.#parts.file.writeHeader(snapshot);
-  }
-
-  takePending(snapshot: Snapshot, all: boolean): void {
-    this.#parts.file.takePending(snapshot, all);
-  }
-
-  takePendingLater(snapshot: Snapshot, all: boolean): Promise<void> {
-    return this.#parts.file.takePendingLater(snapshot, all);
-  }
-
-  add(ptr: number, length: number): void {
-    this.#parts.file.add(ptr, length);
-  }
-
-  writeEnd(): void {
-    const { core, keys, file } = this.#parts;
+  override writeEnd(): void {
+    const { core, keys } = this.#parts;
     let entries: Entry[] = [];
     let bytes = 0;
     const writer = new EntryWriter({
       ...this.#parts,
-      form: file.form,
+      form: this.form,
       reader: 0,
       misses: undefined,
-      write: (ptr, length) => file.add(ptr, length),
+      write: (ptr, length) => this.add(ptr, length),
     });
     const write = (db: number) => {
       const writes = writer.writes(db, entries);
@@ -241,7 +218,7 @@ export class WholeFile implements SnapshotFile {
     };
     keys.forEachDatabase((db) => {
       if (core.x.coldKeys(db) === 0 && !core.x.coldIsEstimated(db)) return;
-      file.write(selectBytes(db));
+      this.write(selectBytes(db));
       keys.stored.eachCold(db, undefined, (_, entry) => {
         entries.push(entry);
         bytes += entry.key.length + entry.value.length;
@@ -249,18 +226,6 @@ export class WholeFile implements SnapshotFile {
       }, true);
       write(db);
     });
-    file.writeEnd();
-  }
-
-  finish(): void {
-    this.#parts.file.finish();
-  }
-
-  finishLater(): Promise<void> {
-    return this.#parts.file.finishLater();
-  }
-
-  discard(): void {
-    this.#parts.file.discard();
+    super.writeEnd();
   }
 }

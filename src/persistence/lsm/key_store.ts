@@ -4,8 +4,9 @@
  * has changed (docs/internals/decisions/0022-key-space-over-store.md).
  */
 
+import { concatenated } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
-import type { LazyPieces } from "../../base/pieces.ts";
+import { type LazyPieces, u32Bytes } from "../../base/pieces.ts";
 import { type ColdStore, type Core, problemText } from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
@@ -18,12 +19,7 @@ import { ExpiryIndex } from "./expiry_index.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import type { OnMiss, Visited } from "./lookups.ts";
-import {
-  decodeMark,
-  hasLongStrings,
-  type Mark,
-  type StoredDatabase,
-} from "./mark.ts";
+import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
 import type { StoredPageFiles } from "./page_files.ts";
@@ -92,7 +88,7 @@ export interface CheckpointWaiter {
   failed(): void;
 }
 
-/** See the top of the file. */
+/** Fetches keys and pages for the core, and describes the key space to each checkpoint. */
 export class KeyStore implements ColdStore {
   readonly store: LsmStore;
   /** For commands that look at all keys. */
@@ -517,9 +513,6 @@ export class KeyStore implements ColdStore {
         })),
       nextSpace: x.coldNextSpace() >>> 0,
       ...x.pagedNextId() > 1 ? { nextPagedId: x.pagedNextId() } : {},
-      ...x.jsonHasLongStrings() || hasLongStrings(this.store.mark)
-        ? { hasLongStrings: true }
-        : {},
       abandoned: [...this.#abandoned, ...this.isReplacing ? spaces : []],
       isImporting: this.isImporting,
       isIndexExact: this.expiryIndex.isExact,
@@ -550,35 +543,30 @@ export class KeyStore implements ColdStore {
   ledger(): LedgerEntry[] {
     const place = decodeMark(this.store.mark)?.ledger;
     if (place === undefined) return [];
-    return readLedger(place, (key) => {
-      try {
-        return this.store.getNow(key);
-      } catch (error) {
-        throw this.#unreadable(error);
-      }
-    });
+    return readLedger(place, (key) => this.#get(key));
+  }
+
+  /** The value of one of the server's keys. Throws `StoreUnreadable`. */
+  #get(key: Uint8Array): Uint8Array<ArrayBuffer> | null {
+    try {
+      return this.store.getNow(key);
+    } catch (error) {
+      throw this.#unreadable(error);
+    }
   }
 
   /** Code of each library of functions that the store has. Throws `StoreUnreadable`. */
   libraries(): Uint8Array<ArrayBuffer>[] {
-    try {
-      const value = this.store.getNow(LIBRARIES);
-      return value === null ? [] : splitParts(value);
-    } catch (error) {
-      throw this.#unreadable(error);
-    }
+    const value = this.#get(LIBRARIES);
+    return value === null ? [] : splitParts(value);
   }
 
   /** The commands that define search indexes. Throws `StoreUnreadable`. */
   catalog(): Uint8Array {
     this.#mayHaveCatalog = true;
-    try {
-      const value = this.store.getNow(CATALOG);
-      this.#mayHaveCatalog = value !== null;
-      return value ?? new Uint8Array(0);
-    } catch (error) {
-      throw this.#unreadable(error);
-    }
+    const value = this.#get(CATALOG);
+    this.#mayHaveCatalog = value !== null;
+    return value ?? new Uint8Array(0);
   }
 
   /**
@@ -587,15 +575,11 @@ export class KeyStore implements ColdStore {
    */
   blessKeys(): void {
     const core = this.#core;
-    try {
-      const value = this.store.getNow(BLESSED);
-      if (value === null || value.length === 0) return;
-      const ptr = core.putBytes(value);
-      const isDone = ptr !== 0 && core.x.blessedRead(ptr, value.length) !== 0;
-      if (!isDone) throw new OutOfMemory();
-    } catch (error) {
-      throw this.#unreadable(error);
-    }
+    const value = this.#get(BLESSED);
+    if (value === null || value.length === 0) return;
+    const ptr = core.putBytes(value);
+    const isDone = ptr !== 0 && core.x.blessedRead(ptr, value.length) !== 0;
+    if (!isDone) throw new OutOfMemory();
   }
 
   /** Drops what nobody can see any more, and times that are over. */
@@ -643,16 +627,7 @@ export class KeyStore implements ColdStore {
 }
 
 function joinParts(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
-  const total = parts.reduce((sum, { length }) => sum + 4 + length, 0);
-  const bytes = new Uint8Array(total);
-  const view = new DataView(bytes.buffer);
-  let at = 0;
-  for (const part of parts) {
-    view.setUint32(at, part.length);
-    bytes.set(part, at + 4);
-    at += 4 + part.length;
-  }
-  return bytes;
+  return concatenated(parts.flatMap((part) => [u32Bytes(part.length), part]));
 }
 
 function splitParts(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer>[] {

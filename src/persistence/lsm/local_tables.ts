@@ -2,7 +2,13 @@
 
 import type { Files } from "../../base/interfaces.ts";
 import { type LsmCore, present } from "../../core/mod.ts";
-import { BlockFiles, HUGE_BYTES, ReadAhead } from "./block_files.ts";
+import {
+  BlockFiles,
+  HUGE_BYTES,
+  invalidBlock,
+  neededBlock,
+  ReadAhead,
+} from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
 import {
   BUDGET,
@@ -10,7 +16,6 @@ import {
   DISORDER,
   END,
   FOUND,
-  HEAT_SCAN,
   NEED,
   OUT_OF_MEMORY,
   OUTPUT,
@@ -22,7 +27,7 @@ import { tableName } from "./names.ts";
 import { findStaleTimes } from "./stale_times.ts";
 import { readTableFile } from "./table_footer.ts";
 import type { TableInfo } from "./table_info.ts";
-import { TableOutput } from "./table_output.ts";
+import { type OutputPlace, TableOutput } from "./table_output.ts";
 import type {
   BuildJob,
   CompactJob,
@@ -31,10 +36,9 @@ import type {
   TableWorker,
   VerifyJob,
 } from "./table_worker.ts";
-import type { WalkParts } from "./table_walk.ts";
+import { KeyWalk, versionOf, type WalkParts } from "./table_walk.ts";
 import { findUntouched, spansAround } from "./untouched.ts";
-import { makeTable, Versions } from "./versions.ts";
-import { EMPTY_STATE } from "./edit.ts";
+import { makeTable } from "./versions.ts";
 
 /** Tables that work on them keeps open: those of level 0, and one of each level below. */
 const OPEN_FILES_MAX = 32;
@@ -53,8 +57,7 @@ const TURN_BLOCKS = 64;
 export type Pause = () => Promise<void>;
 
 export class LocalTables implements TableWorker {
-  readonly #files: Files;
-  readonly #directory: string;
+  readonly #place: OutputPlace;
   readonly #core: LsmCore;
   readonly #pause: Pause;
   readonly #blocks: BlockFiles;
@@ -65,8 +68,14 @@ export class LocalTables implements TableWorker {
 
   /** @param core an instance that nobody else uses */
   constructor(files: Files, directory: string, core: LsmCore, pause: Pause) {
-    this.#files = files;
-    this.#directory = directory;
+    const describe = (number: number): TableInfo => {
+      try {
+        return readTableFile(files, directory, number, core, this.#blocks);
+      } finally {
+        this.#blocks.close(number);
+      }
+    };
+    this.#place = { files, directory, core, describe };
     this.#core = core;
     this.#pause = pause;
     this.#blocks = new BlockFiles(files, directory, core, OPEN_FILES_MAX);
@@ -113,38 +122,24 @@ export class LocalTables implements TableWorker {
 
   async #build(job: BuildJob): Promise<TablesWritten> {
     const { x } = this.#core;
-    const output = new TableOutput(
-      this.#files,
-      this.#directory,
-      this.#core,
-      job.options,
-      job.numbers,
-      {
-        epochFrom: job.epoch,
-        epochTo: job.epoch,
-        dropsApplied: job.dropsApplied,
-      },
-    );
+    const epochs = { epochFrom: job.epoch, epochTo: job.epoch };
+    const output = new TableOutput(this.#place, { ...job, ...epochs });
     const batch = present(x.batchNew());
     try {
       for (const chunk of job.chunks) {
         const ptr = this.#core.alloc(chunk.length);
         this.#core.u8.set(chunk, ptr >>> 0);
-        this.#expectFound(x.batchAddChunk(batch, ptr, chunk.length));
+        const code = x.batchAddChunk(batch, ptr, chunk.length);
+        if (code !== FOUND) this.#fail(code);
         // Frees the chunk without waiting for the garbage collector.
         chunk.buffer.transfer(0);
       }
       if (!x.batchSort(batch)) present(0);
-      await this.#fill(
-        output,
+      await this.#run(
         () => x.batchRun(batch, output.writer, output.tableBytes),
+        output,
       );
-      return {
-        tables: await output.finish(),
-        readBytes: 0,
-        skipped: 0,
-        kept: [],
-      };
+      return { tables: await output.finish(), kept: [] };
     } catch (error) {
       output.abandon();
       throw error;
@@ -171,60 +166,32 @@ export class LocalTables implements TableWorker {
       tables.filter((table) => !kept.includes(table))
     );
     const inputs = levels.flat();
-    const output = new TableOutput(
-      this.#files,
-      this.#directory,
-      this.#core,
-      job.options,
-      job.numbers,
-      {
-        epochFrom: Math.min(...inputs.map((table) => table.epochFrom)),
-        epochTo: Math.max(...inputs.map((table) => table.epochTo)),
-        dropsApplied: job.dropsApplied,
-      },
-    );
-    const versions = new Versions(
-      this.#core,
-      ({ number }) => this.#blocks.close(number),
-    );
-    versions.install({ ...EMPTY_STATE, levels, drops: job.drops });
-    const version = versions.current;
-    const merge = x.mergeNew(version.ptr);
-    const before = this.#blocks.figures.readBytes;
-    let skipped = 0;
+    const output = new TableOutput(this.#place, {
+      ...job,
+      epochFrom: Math.min(...inputs.map((table) => table.epochFrom)),
+      epochTo: Math.max(...inputs.map((table) => table.epochTo)),
+    });
+    const parts = this.#walkParts();
+    using version = versionOf(parts, levels, job.drops);
+    using walk = new KeyWalk(parts, version.ptr);
     try {
-      if (!x.mergeAddAll(present(merge), HEAT_SCAN)) present(0);
       const spans = spansAround(kept);
       for (const [index, { from, end }] of spans.entries()) {
-        const at = this.#core.put(from, end);
-        const endAt = at + from.length;
-        if (!x.mergeSeek(merge, at, from.length, endAt, end.length)) present(0);
+        walk.seek(from, end);
         output.reservedNumbers = spans.length - 1 - index;
-        await this.#fill(output, () => {
-          const code = x.compactRun(
-            merge,
-            output.writer,
-            job.isBottom,
-            output.tableBytes,
-          );
-          skipped += x.compactSkipped();
-          return code;
-        });
+        await this.#run(() => {
+          const { writer, tableBytes } = output;
+          return x.compactRun(walk.merge, writer, job.isBottom, tableBytes);
+        }, output);
         await output.endTable();
       }
-      return {
-        tables: await output.finish(),
-        readBytes: this.#blocks.figures.readBytes - before,
-        skipped,
-        kept: kept.map(({ number }) => number),
-      };
+      const tables = await output.finish();
+      return { tables, kept: kept.map(({ number }) => number) };
     } catch (error) {
       output.abandon();
       throw error;
     } finally {
       x.compactAbandon();
-      if (merge !== 0) x.mergeFree(merge);
-      versions.release(version);
     }
   }
 
@@ -262,7 +229,7 @@ export class LocalTables implements TableWorker {
   }
 
   /** Runs until the end, with what it needs from files and gives to them. */
-  async #fill(output: TableOutput, run: () => number): Promise<void> {
+  async #run(run: () => number, output?: TableOutput): Promise<void> {
     const ahead = new ReadAhead(this.#blocks, true);
     let pinned = 0;
     try {
@@ -271,8 +238,8 @@ export class LocalTables implements TableWorker {
         this.#core.x.cacheUnpin(pinned);
         pinned = 0;
         if (code === NEED) pinned = await this.#loadNeeded(ahead);
-        else if (code === OUTPUT) await output.drain();
-        else if (code === SPLIT) await output.endTable();
+        else if (code === OUTPUT) await output!.drain();
+        else if (code === SPLIT) await output!.endTable();
         else if (code === BUDGET) await this.#turn();
         else if (code === END) return;
         else this.#fail(code);
@@ -290,11 +257,9 @@ export class LocalTables implements TableWorker {
   /** The block that the module needs, pinned. */
   async #loadNeeded(ahead: ReadAhead): Promise<number> {
     const { x } = this.#core;
-    const number = x.neededTable() >>> 0;
-    const offset = x.neededOffset() >>> 0;
-    const stored = x.neededLength() >>> 0;
-    const heat = x.neededHeat();
-    const load = (): number => ahead.loadNow(number, offset, stored, heat);
+    const needed = neededBlock(this.#core);
+    const [, , stored] = needed;
+    const load = (): number => ahead.loadNow(needed);
     if (stored > HUGE_BYTES) return await this.#exclusively(stored, load);
     const block = load();
     if (++this.#blocksRead % TURN_BLOCKS !== 0) return block;
@@ -307,19 +272,8 @@ export class LocalTables implements TableWorker {
     return block;
   }
 
-  #expectFound(code: number): void {
-    if (code !== FOUND) this.#fail(code);
-  }
-
   #fail(code: number): never {
-    const { x } = this.#core;
-    if (code === CORRUPT) {
-      throw new LsmCorruption(
-        tableName(x.failedTable() >>> 0),
-        x.failedOffset() >>> 0,
-        "invalid block",
-      );
-    }
+    if (code === CORRUPT) throw invalidBlock(this.#core);
     if (code === OUT_OF_MEMORY) present(0);
     if (code === DISORDER) throw new Error("SSTable keys are out of order");
     throw new Error(`unexpected code ${code}`);
@@ -331,14 +285,7 @@ export class LocalTables implements TableWorker {
     // Blocks in the cache would not be read again.
     x.cacheSetLimit(0);
     x.cacheSetLimit(CACHE_BYTES);
-    const found = readTableFile(
-      this.#files,
-      this.#directory,
-      table.number,
-      this.#core,
-      this.#blocks,
-    );
-    const different = difference(table, found);
+    const different = difference(table, this.#place.describe(table.number));
     if (different !== null) {
       throw new LsmCorruption(
         tableName(table.number),
@@ -349,18 +296,8 @@ export class LocalTables implements TableWorker {
     const version = present(x.versionNew());
     const ptr = makeTable(this.#core, table);
     const verify = present(x.verifyNew(version, ptr));
-    const ahead = new ReadAhead(this.#blocks, true);
-    let pinned = 0;
     try {
-      for (;;) {
-        const code = x.verifyRun(verify);
-        x.cacheUnpin(pinned);
-        pinned = 0;
-        if (code === NEED) pinned = await this.#loadNeeded(ahead);
-        else if (code === BUDGET) await this.#turn();
-        else if (code === END) break;
-        else this.#fail(code);
-      }
+      await this.#run(() => x.verifyRun(verify));
       if (
         x.verifyEntries(verify) !== table.entries ||
         x.verifyTombstones(verify) !== table.tombstones
@@ -372,7 +309,6 @@ export class LocalTables implements TableWorker {
         );
       }
     } finally {
-      x.cacheUnpin(pinned);
       x.verifyFree(verify);
       x.tableFree(ptr);
       x.versionFree(version);

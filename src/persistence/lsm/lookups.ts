@@ -1,10 +1,9 @@
 /** Point lookups in the store: they run the module's lookup and load the blocks that it needs. */
 
 import { type LsmCore, present } from "../../core/mod.ts";
-import type { BlockFiles } from "./block_files.ts";
+import { type BlockFiles, invalidBlock, neededBlock } from "./block_files.ts";
 import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
-import { tableName } from "./names.ts";
 import { RowCache } from "./row_cache.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
@@ -55,13 +54,12 @@ export class Lookups {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
         pinned = 0;
-        if (code !== NEED) return this.#lookedUp(op, code);
-        pinned = await this.#blocks.load(
-          x.neededTable() >>> 0,
-          x.neededOffset() >>> 0,
-          x.neededLength() >>> 0,
-          x.neededHeat(),
-        );
+        if (code !== NEED) {
+          let value: Uint8Array<ArrayBuffer> | null = null;
+          this.#found(op, code, (view) => value = view.slice());
+          return value;
+        }
+        pinned = await this.#blocks.load(...neededBlock(this.#core));
       }
     } finally {
       x.lookupFree(op);
@@ -113,18 +111,6 @@ export class Lookups {
       }
       this.#onCorruption(error);
       return 0;
-    }
-  }
-
-  /** Looks a key up without reading files: its value, `null`, or `undefined` if a file must be read. */
-  getCached(key: Uint8Array): Uint8Array<ArrayBuffer> | null | undefined {
-    const { x } = this.#core;
-    const op = this.#beginLookup(this.#versions.current.ptr, key);
-    try {
-      const code = x.lookupRun(op);
-      return code === NEED ? undefined : this.#lookedUp(op, code);
-    } finally {
-      x.lookupFree(op);
     }
   }
 
@@ -201,12 +187,6 @@ export class Lookups {
     );
   }
 
-  #lookedUp(op: number, code: number): Uint8Array<ArrayBuffer> | null {
-    let value: Uint8Array<ArrayBuffer> | null = null;
-    this.#found(op, code, (view) => value = view.slice());
-    return value;
-  }
-
   #valueOf(op: number): Uint8Array<ArrayBuffer> {
     const { x } = this.#core;
     return this.#core.view(x.lookupValue(op), x.lookupValueLength(op));
@@ -217,7 +197,6 @@ export class Lookups {
     code: number,
     visit: (value: Uint8Array<ArrayBuffer>) => void,
   ): boolean {
-    const { x } = this.#core;
     if (code === END || code === TOMBSTONE) return false;
     if (code === FOUND) {
       this.#counters.found++;
@@ -225,11 +204,6 @@ export class Lookups {
       return true;
     }
     if (code !== CORRUPT) present(0);
-    const number = x.failedTable() >>> 0;
-    throw new LsmCorruption(
-      tableName(number),
-      x.failedOffset() >>> 0,
-      "invalid block",
-    );
+    throw invalidBlock(this.#core);
   }
 }

@@ -19,7 +19,6 @@ import {
 import { applyEdit, decodeEdit, type Edit, encodeEdit } from "./edit.ts";
 import { EMPTY_STATE, type State, wholeState } from "./edit.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
-import { hasLongStrings } from "./mark.ts";
 import { CURRENT, CURRENT_NEW, manifestName, parseName } from "./names.ts";
 
 export type Checksum = (bytes: Uint8Array) => number;
@@ -33,11 +32,6 @@ const RECORD_HEADER_BYTES = 8;
 
 /** A log as long as this is written anew, as the state it leads to. */
 const ROTATE_BYTES = 4 * 1024 * 1024;
-
-/** A store keeps version 5, which 0.5.0 opens, until it needs the next. */
-function versionFor(mark: Uint8Array): number {
-  return hasLongStrings(mark) ? FORMAT_VERSION : 5;
-}
 
 function header(version: number, checksum: Checksum): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(HEADER_BYTES);
@@ -179,7 +173,6 @@ export class Manifest {
   #file: OpenFile | null = null;
   #number = 0;
   #bytes = 0;
-  #version = 0;
 
   constructor(files: Files, directory: string, checksum: Checksum) {
     this.#files = files;
@@ -187,22 +180,9 @@ export class Manifest {
     this.#checksum = checksum;
   }
 
-  get number(): number {
-    return this.#number;
-  }
-
-  get bytes(): number {
-    return this.#bytes;
-  }
-
   /** Whether the next change should be written as a whole state, to a manifest of its own. */
   get wantsNew(): boolean {
     return this.#file === null || this.#bytes >= ROTATE_BYTES;
-  }
-
-  /** Whether the header's version is too low for an edit. */
-  isTooOldFor({ mark }: Edit): boolean {
-    return mark !== undefined && versionFor(mark) > this.#version;
   }
 
   /** Returns once the edit is on the disk. After it has failed, the manifest wants to be new. */
@@ -233,7 +213,6 @@ export class Manifest {
     );
     this.#number = number;
     this.#bytes = bytes;
-    this.#version = versionFor(state.mark);
     this.#file = this.#files.open(`${this.#directory}/${name}`, {
       mode: "append",
     });
@@ -263,7 +242,7 @@ export function wholeManifest(
   checksum: Checksum,
 ): Uint8Array<ArrayBuffer> {
   return concatenated([
-    header(versionFor(state.mark), checksum),
+    header(FORMAT_VERSION, checksum),
     record(wholeState(state), checksum),
   ]);
 }

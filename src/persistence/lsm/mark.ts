@@ -3,7 +3,7 @@
  * log goes on, and which space each database has. JSON, in ASCII.
  */
 
-import { decodeText, fromBytes } from "../../base/byte_string.ts";
+import { decodeText } from "../../base/byte_string.ts";
 import type { ReplicationPosition } from "../rdb/bytes.ts";
 import { LsmUnusable } from "./errors.ts";
 
@@ -36,8 +36,6 @@ export interface Mark {
   readonly nextSpace: number;
   /** The first ID that no paged value has had; absent if there has been none. */
   readonly nextPagedId?: number;
-  /** Set once a JSON document has had a paged string, which takes format version 6. */
-  readonly hasLongStrings?: true;
   /** Spaces of databases that were emptied, perhaps not dropped yet. */
   readonly abandoned: readonly number[];
   /** Data are being taken over from a file: what is there is not all. */
@@ -52,11 +50,6 @@ export interface Mark {
 
 export function encodeMark(mark: Mark): Uint8Array<ArrayBuffer> {
   return new TextEncoder().encode(JSON.stringify(mark));
-}
-
-/** `Mark.hasLongStrings` of any bytes, since the store itself takes any as a mark. */
-export function hasLongStrings(bytes: Uint8Array): boolean {
-  return fromBytes(bytes).includes('"hasLongStrings":true');
 }
 
 /** Undefined where there is none yet. Throws `LsmUnusable`. */

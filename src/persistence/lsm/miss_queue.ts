@@ -30,7 +30,6 @@ interface Round {
   readonly resolve: (value?: Promise<void>) => void;
 }
 
-/** See the top of the file. */
 export class MissQueue {
   readonly #afterWaitingEvents: (callback: () => void) => void;
   readonly #monotonicMs: () => number;

@@ -149,7 +149,7 @@ export class StoredPageFiles implements PageFiles {
 
   /** The files behind a corrupt block stay unknown, and their owners rebuild them. */
   #list(): void {
-    const scan = this.#store.scan();
+    using scan = this.#store.scan();
     const end = keyOf(Number.MAX_SAFE_INTEGER, 0);
     try {
       for (;;) {
@@ -164,8 +164,6 @@ export class StoredPageFiles implements PageFiles {
     } catch (error) {
       if (!(error instanceof LsmCorruption)) throw error;
       this.#store.noteCorruption(error);
-    } finally {
-      scan.close();
     }
   }
 

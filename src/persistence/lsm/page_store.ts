@@ -31,7 +31,6 @@ export interface PageStoreParts {
   readonly whenSettled: (callback: () => void) => void;
 }
 
-/** See the top of the file. */
 export class PageStore implements PageHost {
   readonly swap: SwapFile;
   /** Pages read from the store. */

@@ -27,7 +27,7 @@ type Kind = "build" | "compact" | "verify" | "measure";
 interface Request {
   readonly id: number;
   readonly kind: Kind;
-  readonly job: unknown;
+  readonly job: BuildJob & CompactJob & VerifyJob & MeasureJob;
 }
 
 interface Answer {
@@ -80,35 +80,20 @@ function toError(failure: Failure): Error {
 
 /** Does in this thread what comes over the line. */
 export function serveTables(line: Line, tables: TableWorker): void {
-  const run = (request: Request): Promise<unknown> => {
-    if (request.kind === "build") return tables.build(request.job as BuildJob);
-    if (request.kind === "compact") {
-      return tables.compact(request.job as CompactJob);
-    }
-    if (request.kind === "measure") {
-      return tables.measure(request.job as MeasureJob);
-    }
-    return tables.verify(request.job as VerifyJob);
-  };
   line.listen(async (message) => {
-    const request = message as Request;
+    const { id, kind, job } = message as Request;
     try {
-      line.send({ id: request.id, result: await run(request) });
+      line.send({ id, result: await tables[kind](job) });
     } catch (error) {
-      line.send({ id: request.id, failure: toFailure(error) });
+      line.send({ id, failure: toFailure(error) });
     }
   }, () => tables.close());
-}
-
-interface Waiting {
-  readonly resolve: (result: unknown) => void;
-  readonly reject: (error: Error) => void;
 }
 
 /** Lets the other end of a line do the work. */
 export class RemoteTables implements TableWorker {
   readonly #line: Line;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #lastId = 0;
   /** Why there will be no answer any more. */
   #failure: string | null = null;
@@ -138,10 +123,10 @@ export class RemoteTables implements TableWorker {
   #ask(kind: Kind, job: unknown, transfer?: ArrayBuffer[]): Promise<unknown> {
     if (this.#failure !== null) return Promise.reject(new Error(this.#failure));
     const id = ++this.#lastId;
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(id, { resolve, reject });
-      this.#line.send({ id, kind, job }, transfer);
-    });
+    const answer = Promise.withResolvers();
+    this.#waiting.set(id, answer);
+    this.#line.send({ id, kind, job }, transfer);
+    return answer.promise;
   }
 
   async build(job: BuildJob): Promise<TablesWritten> {

@@ -30,7 +30,7 @@ export interface RenewalParts {
   collectGarbage(): void;
 }
 
-/** See the top of the file. */
+/** Passes jobs to the current instance, and replaces that when it is large and idle. */
 export class RenewedTables implements TableWorker {
   readonly #parts: RenewalParts;
   #instance: TablesInstance;

@@ -1,7 +1,12 @@
 /** Walks over entries in the order of their keys. */
 
 import { type LsmCore, present } from "../../core/mod.ts";
-import { type BlockFiles, ReadAhead } from "./block_files.ts";
+import {
+  type BlockFiles,
+  invalidBlock,
+  neededBlock,
+  ReadAhead,
+} from "./block_files.ts";
 import {
   CORRUPT,
   END,
@@ -11,8 +16,7 @@ import {
   OUTPUT,
   SPLIT,
 } from "./codes.ts";
-import { isReadFailure, LsmCorruption } from "./errors.ts";
-import { tableName } from "./names.ts";
+import { isReadFailure } from "./errors.ts";
 import type { Version, Versions } from "./versions.ts";
 
 /** Entries that are got at once: few at first, since a walk may be short. */
@@ -103,37 +107,31 @@ export class Scan {
   /** The next entry, or `null` at the end. One call at a time. Rejects with `LsmCorruption` or `FileError`. */
   async next(): Promise<Entry | null> {
     for (;;) {
-      if (this.#at < this.#chunk.length) return this.#take();
-      const code = this.#fill();
-      if (code === SPLIT) return this.#single();
-      if (code === END && this.#chunk.length === 0) return null;
-      if (code !== NEED || this.#chunk.length > 0) continue;
-      const { x } = this.#core;
-      this.#pinned = await this.#ahead.load(
-        x.neededTable() >>> 0,
-        x.neededOffset() >>> 0,
-        x.neededLength() >>> 0,
-        x.neededHeat(),
-      );
+      const entry = this.#nextCached();
+      if (entry !== undefined) return entry;
+      this.#pinned = await this.#ahead.load(neededBlock(this.#core));
     }
   }
 
   /** {@linkcode next}, holding the loop up while it reads. */
   nextNow(): Entry | null {
     for (;;) {
-      if (this.#at < this.#chunk.length) return this.#take();
+      const entry = this.#nextCached();
+      if (entry !== undefined) return entry;
+      this.#pinned = this.#ahead.loadNow(neededBlock(this.#core));
+    }
+  }
+
+  /** The next entry, `null` at the end, or undefined if the module needs a block first. */
+  #nextCached(): Entry | null | undefined {
+    while (this.#at >= this.#chunk.length) {
       const code = this.#fill();
       if (code === SPLIT) return this.#single();
-      if (code === END && this.#chunk.length === 0) return null;
-      if (code !== NEED || this.#chunk.length > 0) continue;
-      const { x } = this.#core;
-      this.#pinned = this.#ahead.loadNow(
-        x.neededTable() >>> 0,
-        x.neededOffset() >>> 0,
-        x.neededLength() >>> 0,
-        x.neededHeat(),
-      );
+      if (this.#chunk.length > 0) break;
+      if (code === END) return null;
+      if (code === NEED) return undefined;
     }
+    return this.#take();
   }
 
   /**
@@ -155,11 +153,8 @@ export class Scan {
 
   #poll(): Entry | null | Promise<void> {
     for (;;) {
-      if (this.#at < this.#chunk.length) return this.#take();
-      const code = this.#fill();
-      if (code === SPLIT) return this.#single();
-      if (code === END && this.#chunk.length === 0) return null;
-      if (code !== NEED || this.#chunk.length > 0) continue;
+      const entry = this.#nextCached();
+      if (entry !== undefined) return entry;
       const block = this.#blocks.loadNeededOrPrefetch();
       if (typeof block !== "number") {
         const version = this.#versions.hold(this.#version);
@@ -188,13 +183,7 @@ export class Scan {
     const code = x.mergeFill(this.#merge, target, this.#chunkBytes);
     x.cacheUnpin(this.#pinned);
     this.#pinned = 0;
-    if (code === CORRUPT) {
-      throw new LsmCorruption(
-        tableName(x.failedTable() >>> 0),
-        x.failedOffset() >>> 0,
-        "invalid block",
-      );
-    }
+    if (code === CORRUPT) throw invalidBlock(this.#core);
     if (code === OUT_OF_MEMORY) present(0);
     this.#chunk = this.#core.bytes(target, x.mergeFilled());
     this.#view = new DataView(this.#chunk.buffer);

@@ -52,7 +52,7 @@ function decode(bytes: Uint8Array, epoch: number): Counts | undefined {
   return counts;
 }
 
-/** See the top of the file. Of use only in a cluster. */
+/** Saves and restores the counts of stored keys by slot. Of use only in a cluster. */
 export class SlotCounts {
   readonly #core: Core;
   readonly #store: LsmStore;
@@ -125,21 +125,17 @@ export class SlotCounts {
   async count(databases: readonly StoredDatabase[]): Promise<void> {
     const store = this.#store;
     const counts = new Map<number, Uint32Array<ArrayBuffer>>();
-    const scan = store.scan(0);
-    try {
-      for (const { database, space } of databases) {
-        const keys = new Uint32Array(SLOT_COUNT);
-        const { from, to } = spaceRange(space);
-        scan.seek(from, to);
-        for (;;) {
-          const entry = scan.nextReadable((error) => this.#skip(error));
-          if (entry === null) break;
-          keys[slotOf(entry.key)]++;
-        }
-        counts.set(database, keys);
+    using scan = store.scan(0);
+    for (const { database, space } of databases) {
+      const keys = new Uint32Array(SLOT_COUNT);
+      const { from, to } = spaceRange(space);
+      scan.seek(from, to);
+      for (;;) {
+        const entry = scan.nextReadable((error) => this.#skip(error));
+        if (entry === null) break;
+        keys[slotOf(entry.key)]++;
       }
-    } finally {
-      scan.close();
+      counts.set(database, keys);
     }
     const epoch = store.epoch + 1;
     const batch = store.beginBatch(epoch);

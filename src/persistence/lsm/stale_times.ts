@@ -4,10 +4,9 @@
  * the batch, so a key that is written with the same time again keeps its entry.
  */
 
-import { LSM_BATCH_HEAD_BYTES, present } from "../../core/mod.ts";
+import { LSM_BATCH_HEAD_BYTES } from "../../core/mod.ts";
 import { Chunks } from "./batch.ts";
 import { compareBytes } from "./byte_codec.ts";
-import { END, FOUND, HEAT_SCAN, NEED, TOMBSTONE } from "./codes.ts";
 import { isReadFailure } from "./errors.ts";
 import {
   indexedSpaceMax,
@@ -19,7 +18,7 @@ import {
   timeKey,
 } from "./spaces.ts";
 import { timesOf } from "./stored_times.ts";
-import { resume, versionsOf, type WalkParts } from "./table_walk.ts";
+import { KeyWalk, lookUp, versionOf, type WalkParts } from "./table_walk.ts";
 import type { IndexJob, SweepStep } from "./table_worker.ts";
 
 /** Entries of the index that one checkpoint verifies during a sweep. */
@@ -45,16 +44,12 @@ export async function findStaleTimes(
 ): Promise<StaleTimes> {
   const tombstones: Uint8Array<ArrayBuffer>[] = [];
   const out = new Chunks(Infinity, (full) => tombstones.push(...full));
-  const versions = versionsOf(parts, job.levels, job.drops);
-  const search: Search = { parts, version: versions.current.ptr, out };
-  try {
-    await deleteReplaced(search, chunks, indexedSpaceMax(job.levels.flat()));
-    const sweptTo = job.sweep && await sweep(search, job.sweep);
-    out.giveAway();
-    return { tombstones, sweptTo };
-  } finally {
-    versions.release(versions.current);
-  }
+  using version = versionOf(parts, job.levels, job.drops);
+  const search: Search = { parts, version: version.ptr, out };
+  await deleteReplaced(search, chunks, indexedSpaceMax(job.levels.flat()));
+  const sweptTo = job.sweep && await sweep(search, job.sweep);
+  out.giveAway();
+  return { tombstones, sweptTo };
 }
 
 interface Search {
@@ -142,32 +137,19 @@ async function readEntries(
   { parts, version }: Search,
   from: Uint8Array,
 ): Promise<{ entries: Uint8Array[]; next: Uint8Array | undefined }> {
-  const { core, core: { x } } = parts;
-  const merge = present(x.mergeNew(version));
-  const step = (): number => x.mergeNext(merge);
+  using walk = new KeyWalk(parts, version);
+  walk.seek(from);
   const entries: Uint8Array[] = [];
-  try {
-    if (
-      !x.mergeAddAll(merge, HEAT_SCAN) ||
-      !x.mergeSeek(merge, core.put(from), from.length, 0, 0)
-    ) present(0);
-    for (let looked = 1;;) {
-      let code = step();
-      try {
-        if (code === NEED) code = await resume(parts, step);
-        if (code === END) return { entries, next: undefined };
-        if (code !== FOUND && code !== TOMBSTONE) parts.fail(code);
-      } catch (error) {
-        if (!isReadFailure(error)) throw error;
-        x.mergeSkipBlock(merge);
-        continue;
-      }
-      const key = core.bytes(x.mergeKey(merge), x.mergeKeyLength(merge));
-      if (code === FOUND) entries.push(key);
+  for (let looked = 1;;) {
+    try {
+      const key = await walk.next();
+      if (key === undefined) return { entries, next: undefined };
+      if (!walk.isDeleted) entries.push(key);
       if (looked++ === SWEEP_ENTRIES) return { entries, next: successor(key) };
+    } catch (error) {
+      if (!isReadFailure(error)) throw error;
+      parts.core.x.mergeSkipBlock(walk.merge);
     }
-  } finally {
-    x.mergeFree(merge);
   }
 }
 
@@ -179,29 +161,10 @@ function storedTimes(
   { parts, version }: Search,
   key: Uint8Array,
 ): Times | Promise<Times> {
-  const { core, core: { x } } = parts;
-  const lookup = present(x.lookupNew(version, core.put(key), key.length));
-  const find = (): number => x.lookupRun(lookup);
-  const timesAt = (code: number): Times => {
-    if (code === END || code === TOMBSTONE) return [];
-    if (code !== FOUND) parts.fail(code);
-    return timesOf(
-      core.view(x.lookupValue(lookup), x.lookupValueLength(lookup)),
-    );
-  };
-  const finish = async (code: number): Promise<Times> => {
-    try {
-      return timesAt(code === NEED ? await resume(parts, find) : code);
-    } catch (error) {
-      if (!isReadFailure(error)) throw error;
-      return undefined;
-    } finally {
-      x.lookupFree(lookup);
-    }
-  };
-  const code = find();
-  if (code !== FOUND && code !== END && code !== TOMBSTONE) return finish(code);
-  const times = timesAt(code);
-  x.lookupFree(lookup);
-  return times;
+  const times = lookUp(parts, version, key, timesOf);
+  if (!(times instanceof Promise)) return times ?? [];
+  return times.then((found) => found ?? [], (error) => {
+    if (!isReadFailure(error)) throw error;
+    return undefined;
+  });
 }

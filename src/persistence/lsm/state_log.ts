@@ -4,7 +4,7 @@ import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
 import { applyEdit, type Edit, type State } from "./edit.ts";
-import { type Checksum, Manifest, removeIfThere } from "./manifest.ts";
+import { Manifest, removeIfThere } from "./manifest.ts";
 import { tableName } from "./names.ts";
 import type { TableInfo } from "./table_info.ts";
 import { Versions } from "./versions.ts";
@@ -26,13 +26,12 @@ export class StateLog {
     files: Files,
     directory: string,
     core: LsmCore,
-    checksum: Checksum,
     state: State,
     onGone: (table: TableInfo) => void,
   ) {
     this.#files = files;
     this.#directory = directory;
-    this.#manifest = new Manifest(files, directory, checksum);
+    this.#manifest = new Manifest(files, directory, (b) => core.crc32c(b));
     this.#state = state;
     this.#nextNumber = state.nextNumber;
     this.versions = new Versions(core, onGone);
@@ -41,10 +40,6 @@ export class StateLog {
 
   get state(): State {
     return this.#state;
-  }
-
-  get manifestBytes(): number {
-    return this.#manifest.bytes;
   }
 
   /** Numbers for new files. */
@@ -88,8 +83,7 @@ export class StateLog {
   async #commit(change: (state: State) => Edit | null): Promise<void> {
     const wanted = change(this.#state);
     if (wanted === null) return;
-    const isNew = this.#manifest.wantsNew || this.#manifest.isTooOldFor(wanted);
-    const [number] = isNew ? this.takeNumbers(1) : [0];
+    const [number] = this.#manifest.wantsNew ? this.takeNumbers(1) : [0];
     const edit = { ...wanted, nextNumber: this.#nextNumber };
     const state = applyEdit(this.#state, edit);
     try {

@@ -10,23 +10,17 @@ export interface LevelFigures {
   readonly tombstones: number;
 }
 
-export interface LsmStatistics {
+export interface LsmStatistics extends Readonly<Counters> {
   /** As of now. */
   readonly levels: readonly LevelFigures[];
   readonly fileBytes: number;
   /** Tables are being merged right now. */
   readonly isMerging: boolean;
-  readonly epoch: number;
   readonly drops: number;
   readonly versions: number;
-  readonly openFiles: number;
-  readonly manifestBytes: number;
   /** Of the module's memory, the cache's included. */
   readonly memoryBytes: number;
 
-  readonly lookups: number;
-  readonly found: number;
-  readonly scans: number;
   readonly reads: number;
   readonly readBytes: number;
 
@@ -42,42 +36,25 @@ export interface LsmStatistics {
   /** Tables that were looked into though the key is not there. */
   readonly filterWrong: number;
 
-  readonly batches: number;
-  /** Keys and values as they were given. */
-  readonly userBytes: number;
-  readonly ingestedBytes: number;
-  readonly compactions: number;
-  readonly moves: number;
-  readonly compactedReadBytes: number;
-  readonly compactedWrittenBytes: number;
-  readonly tombstonesLeftOut: number;
-  readonly stalls: number;
-  readonly stallMs: number;
   /** Bytes written to tables for each byte of files that were ingested. */
   readonly writeAmplification: number;
   /** Bytes of all tables for each byte of the last level. */
   readonly spaceAmplification: number;
 
-  readonly backgroundErrors: number;
-  readonly lastBackgroundError: string;
   /** Names of tables that could not be read. */
   readonly corruptTables: readonly string[];
-  readonly scrubbedTables: number;
 }
 
 /** Events, counted as they happen. */
 export class Counters {
   lookups = 0;
   found = 0;
-  scans = 0;
   batches = 0;
+  /** Keys and values as they were given. */
   userBytes = 0;
   ingestedBytes = 0;
   compactions = 0;
-  moves = 0;
-  compactedReadBytes = 0;
   compactedWrittenBytes = 0;
-  tombstonesLeftOut = 0;
   stalls = 0;
   stallMs = 0;
   backgroundErrors = 0;

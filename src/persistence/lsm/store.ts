@@ -117,7 +117,6 @@ export class LsmStore {
       files,
       parts.directory,
       parts.core,
-      (bytes) => parts.core.crc32c(bytes),
       parts.recovered.state,
       (table) => this.#removeTable(table),
     );
@@ -263,11 +262,6 @@ export class LsmStore {
     return this.#lookups.visitNow(key, visit, version, onMiss);
   }
 
-  /** See {@linkcode Lookups.getCached}. */
-  getCached(key: Uint8Array): Uint8Array<ArrayBuffer> | null | undefined {
-    return this.#lookups.getCached(key);
-  }
-
   /** See {@linkcode Lookups.warm}. */
   warm(key: Uint8Array, version?: Version): Promise<void> | undefined {
     return this.#lookups.warm(key, version);
@@ -334,7 +328,6 @@ export class LsmStore {
    * the beginnings of values if not all is wanted. It must be closed.
    */
   scan(valueBytesMax?: number, withTombstones = false): Scan {
-    this.#counters.scans++;
     return new Scan(
       this.#core,
       this.#log.versions,
@@ -659,11 +652,8 @@ export class LsmStore {
       ...this.#counters,
       ...sizesOf(state.levels),
       isMerging: this.#compactor.isTaskRunning,
-      epoch: state.epoch,
       drops: state.drops.length,
       versions: this.#log.versions.count,
-      openFiles: this.#blocks.openCount,
-      manifestBytes: this.#log.manifestBytes,
       memoryBytes: x.memoryUsed(),
       reads: this.#blocks.figures.reads,
       readBytes: this.#blocks.figures.readBytes,

@@ -15,7 +15,7 @@ interface Handles {
   readonly reader: PositionedFile;
 }
 
-/** See the top of the file. Failures are reported to `warn`, and lose no page. */
+/** An append-only file of pages. Failures are reported to `warn`, and lose no page. */
 export class SwapFile {
   readonly #files: Files;
   readonly #path: string;

@@ -55,9 +55,6 @@ export interface CompactJob {
 
 export interface TablesWritten {
   readonly tables: readonly TableInfo[];
-  readonly readBytes: number;
-  /** Tombstones left out. */
-  readonly skipped: number;
   /** The numbers of the tables of `lowerLevel` that were not merged. */
   readonly kept: readonly number[];
   /** Where the job's sweep continues, unless that has ended. */

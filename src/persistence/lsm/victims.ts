@@ -8,12 +8,12 @@ import { type Core, EVICT_NONE, VALUE_START_BYTES } from "../../core/mod.ts";
 import {
   evictionKind,
   isVolatileOnly,
-  OutOfMemory,
   policyOf,
   type PolicySettings,
 } from "../../keyspace/mod.ts";
+import { putEntry } from "./entry_writer.ts";
 import type { Entry } from "./scan.ts";
-import { NAME_AT, spaceRange, successor } from "./spaces.ts";
+import { spaceRange, successor } from "./spaces.ts";
 import type { LsmStore } from "./store.ts";
 
 /** Victims that are chosen together, from `maxmemory-samples` times as many keys. */
@@ -149,23 +149,20 @@ export class Victims {
   }
 
   /** The score of a stored key at this moment; negative if it must stay. Throws `OutOfMemory`. */
-  scoreOf(db: number, { key, value }: Entry, policy: VictimPolicy): number {
+  scoreOf(db: number, entry: Entry, policy: VictimPolicy): number {
     const { core } = this.#parts;
     const name = policyOf(policy, db);
     const how = evictionKind(name);
     if (how === EVICT_NONE) return -1;
-    const length = key.length - NAME_AT;
-    const ptr = core.scratch(length + value.length) >>> 0;
-    if (ptr === 0) throw new OutOfMemory();
-    core.u8.set(key.subarray(NAME_AT), ptr);
-    core.u8.set(value, ptr + length);
+    const [ptr, length, value] = putEntry(core, entry);
+    const volatileOnly = isVolatileOnly(name) ? 1 : 0;
     return core.x.storedEvictionScore(
       db,
       ptr,
       length,
-      ptr + length,
+      value,
       how,
-      isVolatileOnly(name) ? 1 : 0,
+      volatileOnly,
     );
   }
 }

@@ -509,6 +509,7 @@ export class LsmEngine implements StorageEngine, Engine {
   }
 
   evictBetweenCommands(): void {
+    if (this.#server.core.x.undoIsOpen() !== 0) return;
     this.#evictAtRandom(this.memoryMax + commandBytes(this.memoryMax));
   }
 

@@ -179,8 +179,7 @@ export class LsmMaintenance {
   /** Begins to verify all tables; false if that is under way. */
   scrub(): boolean {
     if (this.#toScrub > 0) return false;
-    const { levels } = this.#keys.store.statistics;
-    this.#toScrub = levels.reduce((sum, { tables }) => sum + tables, 0);
+    this.#toScrub = this.#keys.store.tables.length;
     return true;
   }
 
@@ -195,9 +194,7 @@ export class LsmMaintenance {
     } finally {
       this.#isVerifying = false;
     }
-    const { levels, fileBytes } = store.statistics;
-    const tables = levels.reduce((sum, level) => sum + level.tables, 0);
-    const tableBytes = fileBytes / Math.max(1, tables);
+    const tableBytes = store.fileBytes / Math.max(1, store.tables.length);
     this.#nextScrubMs = this.#server.clock.monotonicMs() +
       Math.max(1000, tableBytes / SCRUB_BYTES_A_SECOND * 1000);
     if (this.#toScrub > 0 && --this.#toScrub === 0) {
@@ -219,7 +216,7 @@ export class LsmMaintenance {
 
   /** Encodes each key in memory as the store would, and decodes it again (DEBUG RELOAD). */
   reload(): void {
-    const { x } = this.#server.core;
+    const { core: { x }, keyspace } = this.#server;
     this.#keys.forEachDatabase((db) => {
       let cursor = 0;
       do {
@@ -229,15 +226,9 @@ export class LsmMaintenance {
           { length: x.emittedTotal() },
           (_, index) => x.emittedAt(index),
         );
-        for (const entry of entries) this.#reloadEntry(db, entry);
+        for (const entry of entries) keyspace.need(x.coldReload(db, entry));
       } while (cursor !== 0);
     });
-  }
-
-  #reloadEntry(db: number, entry: number): void {
-    if (this.#server.core.x.coldReload(db, entry) === 0) {
-      throw new OutOfMemory();
-    }
   }
 
   // -------------------------------------------------------------------- figures

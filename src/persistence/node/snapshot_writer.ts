@@ -199,17 +199,12 @@ export class SnapshotWriter {
 
   /** A file for a snapshot of what is in memory, to which it adds what is not. */
   #wholeFile(): SnapshotFile {
-    const { core } = this.#server;
+    const { core, files, keyspace: { types } } = this.#server;
     const { engine } = this.#storage;
-    const file = this.#rdbFile(this.#fileOptions());
-    if (engine === undefined) return file;
-    return new WholeFile({
-      core,
-      types: this.#server.keyspace.types,
-      keys: engine.keys,
-      file,
-      access: this.#access(),
-    });
+    const options = this.#fileOptions();
+    if (engine === undefined) return this.#rdbFile(options);
+    const parts = { core, types, keys: engine.keys, access: this.#access() };
+    return new WholeFile(parts, files, options);
   }
 
   #rdbFile(options: RdbFileOptions): RdbFile {

@@ -1,5 +1,6 @@
 /** The parts of an RDB file that are not keys (docs/internals/formats/rdb.md). */
 
+import { concatenated } from "../../base/byte_string.ts";
 import { evenPieces, type LazyPieces } from "../../base/pieces.ts";
 import {
   OPCODE_AUX,
@@ -100,14 +101,7 @@ class Bytes {
   }
 
   join(): Uint8Array<ArrayBuffer> {
-    const length = this.#parts.reduce((sum, part) => sum + part.length, 0);
-    const all = new Uint8Array(length);
-    let at = 0;
-    for (const part of this.#parts) {
-      all.set(part, at);
-      at += part.length;
-    }
-    return all;
+    return concatenated(this.#parts);
   }
 }
 

@@ -96,7 +96,7 @@ interface FixedMoment {
   readonly catalog: Uint8Array | undefined;
 }
 
-/** See the top of the file. Bytes count for the checksum in the order of the calls. */
+/** Makes the header and the end of one RDB. Bytes count for the checksum in the order of the calls. */
 export class RdbFrame {
   readonly #core: Core;
   readonly #options: FrameOptions;

@@ -6,7 +6,6 @@ import type { RdbSource } from "./load.ts";
 /** `REDIS`, the version, the opcode for the end, and no checksum. */
 const BYTES = toBytes(`REDIS0011\xff${"\0".repeat(8)}`);
 
-/** See the top of the file. */
 export function noData(): RdbSource {
   let taken = 0;
   return {

@@ -86,9 +86,9 @@ export class BackgroundSave {
   /** Costs of the snapshot; still there once it is closed. */
   keptBytes = 0;
   readonly #parts: SaveParts;
+  readonly #settle = Promise.withResolvers<void>();
   readonly #file: SnapshotOutput;
   readonly #snapshot: Snapshot;
-  #settle!: { resolve: () => void; reject: (error: unknown) => void };
   #isOver = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
   /** Keys that have taken the time which a test wants them to take. */
@@ -116,9 +116,7 @@ export class BackgroundSave {
       throw error;
     }
     this.#snapshot = snapshot;
-    this.done = new Promise((resolve, reject) => {
-      this.#settle = { resolve, reject };
-    });
+    this.done = this.#settle.promise;
     this.#run().then(
       () => this.#end(this.#settle.resolve),
       (error) => this.fail(error),
@@ -148,14 +146,14 @@ export class BackgroundSave {
   async #run(): Promise<void> {
     const snapshot = this.#snapshot;
     for (let hasMore = true; hasMore;) {
-      await this.#giveWay();
+      await this.#yield();
       if (this.#isOver) return;
       hasMore = this.#slice();
       await this.#file.takePendingLater(snapshot, !hasMore);
       if (this.#isOver) return;
     }
     // The last keys take as long as the others.
-    await this.#giveWay();
+    await this.#yield();
     if (this.#isOver) return;
     snapshot.close();
     this.#file.writeEnd();
@@ -166,7 +164,7 @@ export class BackgroundSave {
    * Waits until others have had their turn, and for as long as a test wants keys to
    * take: those as well that were kept because somebody changed them.
    */
-  async #giveWay(): Promise<void> {
+  async #yield(): Promise<void> {
     const { afterWaitingEvents, keyDelayMicroseconds } = this.#parts;
     const { keysDone } = this.#snapshot;
     for (;;) {

@@ -26,7 +26,7 @@ export interface RdbSink {
 }
 
 /**
- * See the top of the file. Once it is discarded the sink is given nothing more,
+ * Writes an RDB to a sink. Once it is discarded the sink is given nothing more,
  * but may still be busy with a write.
  */
 export class RdbStream implements SnapshotOutput, RecordOutput {

@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { FileError } from "../../../../src/base/file_error.ts";
 import { LsmCore } from "../../../../src/core/mod.ts";
-import { checkStore, restore } from "../../../../src/persistence/lsm/mod.ts";
+import { checkStore } from "../../../../src/persistence/lsm/mod.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import {
   DIRECTORY,
@@ -13,7 +13,6 @@ import {
 } from "./_store.ts";
 
 const core = await LsmCore.start(lsmModule(), 0);
-const checksum = (data: Uint8Array) => core.crc32c(data);
 
 function entries(from: number, count: number): [string, string][] {
   return [...Array(count).keys()].map((i) => [
@@ -73,22 +72,6 @@ Deno.test("a backup goes to a new or empty directory, and leaves it empty if it 
   assert.deepEqual(files.readDirectory("/two"), []);
   await store.backUp("/two");
   await store.close();
-});
-
-Deno.test("a backup is restored to another directory", async () => {
-  const files = new MemoryFiles();
-  const store = await openStore(files);
-  await write(store, entries(0, 100));
-  await store.backUp("/backup");
-  await store.close();
-  await restore(files, "/backup", "/restored", checksum);
-  const restored = await openStore(files, SMALL, "/restored");
-  assert.equal((await readAll(restored)).length, 100);
-  await restored.close();
-  await assert.rejects(
-    restore(files, "/nothing", "/x", checksum),
-    /not an LSM store/,
-  );
 });
 
 Deno.test("an offline check names everything that is damaged, and changes nothing", async () => {

@@ -114,12 +114,13 @@ Deno.test("a compaction that fails changes nothing, says so, and is made up for"
   const files = new MemoryFiles();
   const store = await openStore(files);
   let failing = true;
-  let tables = 0;
+  const tables = new Set<string>();
   files.hook = (operation, path) => {
-    if (operation === "open" && path.endsWith(".sst")) tables++;
+    if (operation === "open" && path.endsWith(".sst")) tables.add(path);
     // The batches' own tables are smaller than this.
     if (
-      failing && operation === "sync" && path.endsWith(".sst") && tables > 5
+      failing && operation === "sync" && path.endsWith(".sst") &&
+      tables.size > 4
     ) {
       throw new FileError("EIO", path);
     }

@@ -236,7 +236,7 @@ Deno.test("a manifest is what the document says", async () => {
   const file = files.readFile(`${DIRECTORY}/${name}`);
   const reader = new Reader(file);
   assert.equal(text(reader.take(8)), "AiKvLSMM");
-  assert.equal(reader.u32(), 5);
+  assert.equal(reader.u32(), 6);
   assert.equal(reader.u32(), core.crc32c(file.subarray(0, 12)));
   const records: Reader[] = [];
   while (reader.at < file.length) {
@@ -269,6 +269,7 @@ const FORMAT_1 = new URL("./golden/", import.meta.url);
 const FORMAT_2 = new URL("./golden/format_2/", import.meta.url);
 const FORMAT_3 = new URL("./golden/format_3/", import.meta.url);
 const FORMAT_4 = new URL("./golden/format_4/", import.meta.url);
+const FORMAT_5 = new URL("./golden/format_5/", import.meta.url);
 const CURRENT = new URL("./golden/current/", import.meta.url);
 
 function loadGolden(folder: URL): MemoryFiles {
@@ -347,8 +348,8 @@ Deno.test("a table of version 1 with a corrupt filter, index or properties is sa
   }
 });
 
-Deno.test("the stores that versions 2 to 4 wrote are read", async () => {
-  for (const folder of [FORMAT_2, FORMAT_3, FORMAT_4]) {
+Deno.test("the stores that versions 2 to 5 wrote are read", async () => {
+  for (const folder of [FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5]) {
     const store = await openStore(loadGolden(folder));
     await assertHolds(store, MANY_ENTRIES);
     await store.close();

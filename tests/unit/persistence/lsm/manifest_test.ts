@@ -160,10 +160,12 @@ async function written(edits: readonly Edit[]) {
   const files = new MemoryFiles();
   const manifest = new Manifest(files, "/d", checksum);
   await manifest.begin(1, EMPTY_STATE);
-  const ends = [manifest.bytes];
+  const sizeBytes = () =>
+    files.stat(`/d/${readCurrent(files, "/d")}`)!.sizeBytes;
+  const ends = [sizeBytes()];
   for (const edit of edits) {
     await manifest.append(edit);
-    ends.push(manifest.bytes);
+    ends.push(sizeBytes());
   }
   manifest.close();
   const name = readCurrent(files, "/d")!;

@@ -95,7 +95,9 @@ Deno.test("filters that exceed the cache leave room for a hot data block", async
     store.getNow(bytes(keyOf(7)));
     store.getNow(bytes(`${keyOf(i * 13)}?`));
     if (store.statistics.filterWrong === 0) {
-      assert.ok(store.getCached(bytes(keyOf(7))));
+      const { fileReads } = store;
+      assert.ok(store.getNow(bytes(keyOf(7))));
+      assert.equal(store.fileReads, fileReads);
     }
     assert.ok(store.statistics.cacheBytes <= 48 * 1024);
   }

@@ -321,10 +321,12 @@ Deno.test("values of all sizes come back, compressed or not", async () => {
 Deno.test("what is in the cache is read without a file", async () => {
   const store = await openStore(new MemoryFiles());
   await write(store, [["a", "1"]]);
-  assert.equal(store.getCached(bytes("a")), undefined);
   assert.deepEqual(await store.get(bytes("a")), bytes("1"));
-  assert.deepEqual(store.getCached(bytes("a")), bytes("1"));
-  assert.equal(store.getCached(bytes("b")), null);
+  const { fileReads } = store;
+  assert.ok(fileReads > 0);
+  assert.deepEqual(store.getNow(bytes("a")), bytes("1"));
+  assert.equal(store.getNow(bytes("b")), null);
+  assert.equal(store.fileReads, fileReads);
   await store.close();
 });
 

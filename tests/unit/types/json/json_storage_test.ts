@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { simulate } from "../../../_support/simulation/mod.ts";
 import { restart } from "../../../_support/simulation/small_heap.ts";
-import { checkpoint, tablePaths } from "../../../property/_damaged_store.ts";
+import { checkpoint } from "../../../property/_damaged_store.ts";
 import { LocalNode } from "../suite/_node.ts";
 import { times } from "../suite/_fixture.ts";
 
@@ -151,21 +151,15 @@ Deno.test("a document that fits a cache evicts nothing, and neither do its edits
   assert.equal(node.server.keyspace.size(0), 501);
 });
 
-Deno.test("the LSM engine appends to a long string in place, and only then raises its version", () =>
+Deno.test("the LSM engine appends to a long string in place", () =>
   simulate(async (world) => {
     const node = await world.start("node", "storage-engine lsm");
-    const version = async () => {
-      await checkpoint(world, node);
-      const read = (name) =>
-        node.files.readFile(tablePaths(node)[0].replace(/[^/]+$/, name));
-      return read(new TextDecoder().decode(read("CURRENT")).trim())[8];
-    };
     await node.call("JSON.SET", "k", "$", records(20_000));
-    assert.equal(await version(), 5);
+    await checkpoint(world, node);
     let text = "a line\n".repeat(300_000);
     await node.call("JSON.SET", "k", "$.n", JSON.stringify(text));
     for (const suffix of ["x", '"'.repeat(5000), "\u0001"]) {
-      assert.equal(await version(), 6);
+      await checkpoint(world, node);
       await restart(node);
       text += suffix;
       const length = await node.call(
