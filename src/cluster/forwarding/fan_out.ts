@@ -4,7 +4,7 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import type { Random } from "../../base/interfaces.ts";
 import { isError, ReplyError } from "../../base/resp/replies.ts";
 import type { ClusterMap } from "./cluster_map.ts";
-import type { Errands } from "./errands.ts";
+import type { Subrequests } from "./subrequests.ts";
 import { errorReply, join, numberOf } from "./joined_replies.ts";
 import { type FanOutPlan, UNSERVED } from "./plan.ts";
 import { listKeys, runInAll, scanSlots } from "./slot_scan.ts";
@@ -17,7 +17,7 @@ export interface CodeCatalog {
 }
 
 /**
- * Resolves to the joined reply. Rejects with `ErrandLost` if nobody knows what has become of a
+ * Resolves to the joined reply. Rejects with `OutcomeUnknown` if nobody knows what has become of a
  * command that may have changed something.
  * @param command its arguments, beginning with the name
  */
@@ -25,7 +25,7 @@ export async function fanOut(
   plan: FanOutPlan,
   command: readonly Uint8Array[],
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   random: Random,
   catalog?: CodeCatalog,
 ): Promise<Uint8Array> {
@@ -36,21 +36,21 @@ export async function fanOut(
       return await scanSlots(
         command.slice(isBlessed ? 2 : 1),
         map,
-        errands,
+        subrequests,
         isBlessed,
       );
     }
     if (plan.kind === "random") {
-      return await randomKey(command, map, errands, random);
+      return await randomKey(command, map, subrequests, random);
     }
     if (plan.changesCode && catalog?.isOn) {
-      return await changeCode(command, plan.at, map, errands, catalog);
+      return await changeCode(command, plan.at, map, subrequests, catalog);
     }
     if (plan.joining === "elements") {
-      return await listKeys(command, map, errands);
+      return await listKeys(command, map, subrequests);
     }
-    if (plan.at === "nodes") tellReplicas(map, errands, command);
-    return join(await runInAll(map, errands, command), plan.joining);
+    if (plan.at === "nodes") tellReplicas(map, subrequests, command);
+    return join(await runInAll(map, subrequests, command), plan.joining);
   } catch (error) {
     if (!(error instanceof ReplyError)) throw error;
     return errorReply(
@@ -62,11 +62,11 @@ export async function fanOut(
 /** They are not waited for: one may be down. */
 function tellReplicas(
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   command: readonly Uint8Array[],
 ): void {
   for (const node of map.replicas()) {
-    errands.run(node, command).catch(() => {});
+    subrequests.run(node, command).catch(() => {});
   }
 }
 
@@ -75,19 +75,19 @@ async function changeCode(
   command: readonly Uint8Array[],
   at: "shards" | "nodes",
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   catalog: CodeCatalog,
 ): Promise<Uint8Array> {
   const [first, ...others] = map.shards()
     .toSorted((a, b) => a.distance - b.distance);
   const isSpread = catalog.spreads(command);
-  const reply = await errands.run(first.slot, command);
+  const reply = await subrequests.run(first.slot, command);
   if (isError(reply) || isSpread && catalog.spreads(command)) return reply;
-  if (at === "nodes") tellReplicas(map, errands, command);
+  if (at === "nodes") tellReplicas(map, subrequests, command);
   // The catalog may have brought the other shards all or a part of the change.
   const again = at === "nodes" ? command : replacing(command);
   const replies = await Promise.all(
-    others.map(({ slot }) => errands.run(slot, again)),
+    others.map(({ slot }) => subrequests.run(slot, again)),
   );
   return replies.find((one) =>
     isError(one) && !fromBytes(one).startsWith("-ERR Library not found")
@@ -110,15 +110,15 @@ function replacing(command: readonly Uint8Array[]): readonly Uint8Array[] {
 async function randomKey(
   command: readonly Uint8Array[],
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   random: Random,
 ): Promise<Uint8Array> {
   const shards = map.shards();
-  const sizes = await runInAll(map, errands, [toBytes("DBSIZE")]);
+  const sizes = await runInAll(map, subrequests, [toBytes("DBSIZE")]);
   const error = sizes.find(isError);
   if (error !== undefined) return error;
   const counts = sizes.map(numberOf);
   let left = random.fraction() * counts.reduce((sum, count) => sum + count, 0);
   const chosen = counts.findIndex((count) => (left -= count) < 0);
-  return await errands.run(shards[Math.max(0, chosen)].slot, command);
+  return await subrequests.run(shards[Math.max(0, chosen)].slot, command);
 }

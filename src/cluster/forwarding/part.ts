@@ -2,7 +2,7 @@
 
 import { returnBytes } from "../../base/byte_pool.ts";
 import type { Pipeline } from "./pipeline.ts";
-import type { Persona } from "./session.ts";
+import type { ClientIdentity } from "./session.ts";
 
 /** Bytes that have arrived together. They are copied only if segments outlast their arrival. */
 export interface Chunk {
@@ -25,7 +25,7 @@ export interface PartOwner {
   readonly isClosed: boolean;
   /** The commands of all parts as RESP, until it is closed. */
   readonly bytes: Uint8Array;
-  persona(): Persona;
+  identity(): ClientIdentity;
   /** A part has new segments, or has lost its carrier. */
   merge(): void;
 }
@@ -36,10 +36,10 @@ export interface Carrier {
   onDrained(): void;
   /** The part's client is gone. */
   onClosed(): void;
-  renewPersona(persona: Persona): void;
+  renewIdentity(identity: ClientIdentity): void;
 }
 
-/** See the top of the file. */
+/** A range of its scatter's bytes, and a queue of reply segments. */
 export class Part {
   /** Where its commands are in the owner's bytes. */
   start = 0;

@@ -3,7 +3,7 @@
  * Those that follow each other to the same node go together; one for another node
  * waits until all before it have their replies.
  *
- *     orders   [ in flight … | not sent … ]
+ *     requests [ in flight … | not sent … ]
  *                              ^ #sentCount
  *
  * A node that does not run a command says so, and runs nothing behind it: then the
@@ -16,13 +16,18 @@ import type { Clock } from "../../base/interfaces.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { UNSERVED } from "./plan.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
-import type { Persona, Session, SessionUser, WaitRest } from "./session.ts";
+import type {
+  ClientIdentity,
+  Session,
+  SessionUser,
+  WaitRest,
+} from "./session.ts";
 import type { Sessions } from "./sessions.ts";
-import { PATIENCE_MS, UNREACHABLE, UNSETTLED } from "./unavailable.ts";
+import { RETRY_TIMEOUT_MS, UNREACHABLE, UNSETTLED } from "./unavailable.ts";
 import { WaitLimit } from "./wait_limit.ts";
 
-/** Receives the reply of an order. */
-export interface Taker {
+/** Receives the reply of a request. */
+export interface ReplySink {
   /** The reply or a part of it, valid during the call. */
   take(bytes: Uint8Array, isComplete: boolean): void;
   /** The command was not run, and will not be: an error text. */
@@ -30,7 +35,7 @@ export interface Taker {
 }
 
 /** A command, or several that belong together, such as a transaction. */
-export interface Order {
+export interface ForwardedRequest {
   /** RESP; stays as it is until the reply is there. */
   readonly bytes: Uint8Array;
   /** It runs at the leader of the shard that has this slot, or at this node. */
@@ -41,10 +46,10 @@ export interface Order {
   readonly replyCount: number;
   /** Running it twice does no harm. */
   readonly isRepeatable: boolean;
-  readonly taker: Taker;
+  readonly sink: ReplySink;
   /** Makes its reply in another way if no one shard can run it, for the reason given. */
   readonly whenApart?:
-    | ((order: Order, reason: string) => Promise<Uint8Array>)
+    | ((request: ForwardedRequest, reason: string) => Promise<Uint8Array>)
     | undefined;
   /** It is WATCH, whose node remembers the client's keys, or EXEC, which ends that. */
   readonly watch?: "begins" | "ends";
@@ -54,7 +59,7 @@ export interface Order {
   readonly changesClient?: boolean;
   /**
    * When its wait for keys ends, by the monotonic clock, if that has begun before. No
-   * order follows one that may wait.
+   * request follows one that may wait.
    */
   readonly untilMs?: number | undefined;
 }
@@ -73,43 +78,43 @@ export interface PipelineParts {
   readonly clock: Clock;
   readonly sessions: Pick<Sessions, "take" | "give" | "reach">;
   readonly map: NodeMap;
-  persona(): Persona;
+  identity(): ClientIdentity;
   /** Undefined if there is room for more replies, else resolves when there is. */
   whenRoom(): Promise<void> | undefined;
-  /** All orders have their replies. */
+  /** All requests have their replies. */
   onIdle(): void;
-  /** Nobody knows what has become of the orders; the pipeline is closed. */
+  /** Nobody knows what has become of the requests; the pipeline is closed. */
   onLost(): void;
 }
 
 const RETRY_MS_MIN = 5;
 const RETRY_MS_MAX = 100;
 /** So many nodes may point to others before it is given a little time. */
-const DETOURS_MAX = 4;
+const REDIRECTIONS_MAX = 4;
 
 const ASKING = toBytes("*1\r\n$6\r\nASKING\r\n");
 const APART = "CROSSSLOT Keys in request no longer hash to the same shard";
 
-/** The node that the first order was sent on to. */
-interface Detour {
+/** The node that the first request was sent on to. */
+interface Redirection {
   readonly node: string;
   readonly isAsking: boolean;
 }
 
-/** See the top of the file. */
+/** Sends a client's requests, follows redirections, and retries what has not run. */
 export class Pipeline implements SessionUser {
   readonly #parts: PipelineParts;
-  readonly #orders: Order[] = [];
+  readonly #requests: ForwardedRequest[] = [];
   #sentCount = 0;
   #bytes = 0;
   #session: Session | undefined = undefined;
-  /** Replies of the first order that were seen, and whether its last one has begun. */
+  /** Replies of the first request that were seen, and whether its last one has begun. */
   #repliesSeen = 0;
   #hasBegun = false;
   #scanner = new ReplyScanner();
-  #detour: Detour | undefined = undefined;
-  #detourCount = 0;
-  /** Since when nobody could be found for the first order. */
+  #redirection: Redirection | undefined = undefined;
+  #redirectionCount = 0;
+  /** Since when nobody could be found for the first request. */
   #sinceMs: number | undefined = undefined;
   #retryMs = RETRY_MS_MIN;
   #isWaiting = false;
@@ -125,21 +130,21 @@ export class Pipeline implements SessionUser {
     this.#waitLimit = new WaitLimit(parts.clock, () => this.unblock("timeout"));
   }
 
-  /** Whether orders wait for their replies. */
+  /** Whether requests wait for their replies. */
   get isBusy(): boolean {
-    return this.#orders.length > 0;
+    return this.#requests.length > 0;
   }
 
-  /** Nobody runs the next order at the moment. */
+  /** Nobody runs the next request at the moment. */
   get isDelayed(): boolean {
     return this.#isWaiting;
   }
 
   get count(): number {
-    return this.#orders.length;
+    return this.#requests.length;
   }
 
-  /** Bytes of the orders. */
+  /** Bytes of the requests. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -149,9 +154,9 @@ export class Pipeline implements SessionUser {
     return this.#watching !== undefined || this.#isWatchLost;
   }
 
-  add(order: Order): void {
-    this.#orders.push(order);
-    this.#bytes += order.bytes.length;
+  add(request: ForwardedRequest): void {
+    this.#requests.push(request);
+    this.#bytes += request.bytes.length;
     if (!this.#isWaiting) this.#sendOn();
   }
 
@@ -161,7 +166,7 @@ export class Pipeline implements SessionUser {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#waitLimit.clear();
-    this.#orders.length = 0;
+    this.#requests.length = 0;
     this.unwatch();
     this.#session?.end();
     this.#session = undefined;
@@ -172,13 +177,13 @@ export class Pipeline implements SessionUser {
     if (this.#sentCount > 0) this.#session?.unblock(how);
   }
 
-  /** Has the orders that wait at the other node checked against the client's present permissions. */
-  renewPersona(): void {
-    // A persona would also undo the SELECT of a transaction that is under way.
+  /** Has the requests that wait at the other node checked against the client's present permissions. */
+  renewIdentity(): void {
+    // An identity would also undo the SELECT of a transaction that is under way.
     if (
-      this.#sentCount === 0 || this.#orders.some((one) => one.changesClient)
+      this.#sentCount === 0 || this.#requests.some((one) => one.changesClient)
     ) return;
-    this.#session?.become(this.#parts.persona());
+    this.#session?.become(this.#parts.identity());
   }
 
   /** No keys are watched any more. To be called while nothing is under way. */
@@ -194,42 +199,44 @@ export class Pipeline implements SessionUser {
 
   /** Sends what may go now. */
   #sendOn(): void {
-    while (this.#sentCount < this.#orders.length && !this.#isClosed) {
-      const order = this.#orders[this.#sentCount];
+    while (this.#sentCount < this.#requests.length && !this.#isClosed) {
+      const request = this.#requests[this.#sentCount];
       const isFirst = this.#sentCount === 0;
-      const detour = isFirst ? this.#detour : undefined;
-      const node = detour?.node ?? this.#nodeOf(order);
+      const redirection = isFirst ? this.#redirection : undefined;
+      const node = redirection?.node ?? this.#nodeOf(request);
       if (isFirst) {
         if (node === undefined) return this.#retryLater(UNSERVED);
-        if (this.#sinceMs !== undefined && this.#isApart(order)) {
-          if (order.whenApart !== undefined) return this.#runApart(APART);
-          this.#shift().taker.refuse(APART);
+        if (this.#sinceMs !== undefined && this.#isApart(request)) {
+          if (request.whenApart !== undefined) return this.#runApart(APART);
+          this.#shift().sink.refuse(APART);
           if (!this.isBusy) this.#rest();
           continue;
         }
-        if (this.#isUnwatched(order)) continue;
+        if (this.#isUnwatched(request)) continue;
         if (!this.#enter(node)) return;
       } else if (
-        this.#detour !== undefined || node !== this.#session?.node ||
-        order.watch === "ends"
+        this.#redirection !== undefined || node !== this.#session?.node ||
+        request.watch === "ends"
       ) return;
       const session = this.#session!;
-      session.become(this.#parts.persona());
-      if (detour?.isAsking) session.send(ASKING);
-      session.send(order.bytes);
+      session.become(this.#parts.identity());
+      if (redirection?.isAsking) session.send(ASKING);
+      session.send(request.bytes);
       this.#sentCount++;
-      if (order.untilMs !== undefined) this.#waitLimit.set(order.untilMs);
+      if (request.untilMs !== undefined) this.#waitLimit.set(request.untilMs);
     }
   }
 
   /** Whether slots of its keys have gone to several shards since it was planned. */
-  #isApart(order: Order): boolean {
+  #isApart(request: ForwardedRequest): boolean {
     const { map } = this.#parts;
-    const node = this.#nodeOf(order);
-    return [...order.others ?? []].some((slot) => map.leaderOf(slot) !== node);
+    const node = this.#nodeOf(request);
+    return [...request.others ?? []].some((slot) =>
+      map.leaderOf(slot) !== node
+    );
   }
 
-  #nodeOf({ target, watch }: Order): string | undefined {
+  #nodeOf({ target, watch }: ForwardedRequest): string | undefined {
     // If the keys have moved since, their former node knows it, and the watch is lost.
     if (watch === "ends" && this.#watching !== undefined) {
       return this.#watching.node;
@@ -240,10 +247,10 @@ export class Pipeline implements SessionUser {
   }
 
   /** Whether an EXEC is not run because nobody can tell whether its keys have changed. */
-  #isUnwatched(order: Order): boolean {
-    if (order.watch !== "ends" || !this.#isWatchLost) return false;
+  #isUnwatched(request: ForwardedRequest): boolean {
+    if (request.watch !== "ends" || !this.#isWatchLost) return false;
     this.#shift();
-    order.onUnwatched?.();
+    request.onUnwatched?.();
     if (!this.isBusy) this.#rest();
     return true;
   }
@@ -268,7 +275,7 @@ export class Pipeline implements SessionUser {
     return true;
   }
 
-  /** The first order has to wait for a moment; the replies before it do not. */
+  /** The first request has to wait for a moment; the replies before it do not. */
   #pause(): void {
     this.#isWaiting = true;
     this.#parts.whenRoom();
@@ -296,7 +303,7 @@ export class Pipeline implements SessionUser {
     const isApart = former !== undefined && former !== session;
     if (isApart) former.end();
     // Of a slot on its way, no node alone can tell whether its keys have changed.
-    if (isApart || this.#detour?.isAsking) this.#isWatchLost = true;
+    if (isApart || this.#redirection?.isAsking) this.#isWatchLost = true;
   }
 
   #loseWatch(): void {
@@ -304,15 +311,15 @@ export class Pipeline implements SessionUser {
     this.#isWatchLost = true;
   }
 
-  /** Looks again a little later who runs the first order, or gives up. */
+  /** Looks again a little later who runs the first request, or gives up. */
   #retryLater(text: string, isInVain = false): void {
     if (this.#isClosed) return;
     this.#pause();
-    this.#detour = undefined;
-    this.#detourCount = 0;
+    this.#redirection = undefined;
+    this.#redirectionCount = 0;
     const nowMs = this.#parts.clock.monotonicMs();
     this.#sinceMs ??= nowMs;
-    const isOver = isInVain || nowMs - this.#sinceMs > PATIENCE_MS;
+    const isOver = isInVain || nowMs - this.#sinceMs > RETRY_TIMEOUT_MS;
     this.#timer = setTimeout(() => {
       this.#isWaiting = false;
       if (isOver) this.#refuseFirst(text);
@@ -322,22 +329,22 @@ export class Pipeline implements SessionUser {
   }
 
   #refuseFirst(text: string): void {
-    this.#shift().taker.refuse(text);
+    this.#shift().sink.refuse(text);
     this.#follow();
   }
 
   #runApart(reason: string): void {
-    const [order] = this.#orders;
+    const [request] = this.#requests;
     this.#pause();
-    order.whenApart!(order, reason)
+    request.whenApart!(request, reason)
       .then((reply) => this.#answerFirst(reply), () => this.#fail());
   }
 
-  /** The first order has got a reply that no session has brought. */
+  /** The first request has got a reply that no session has brought. */
   #answerFirst(reply: Uint8Array): void {
     this.#isWaiting = false;
     if (this.#isClosed) return;
-    this.#shift().taker.take(reply, true);
+    this.#shift().sink.take(reply, true);
     this.#parts.whenRoom();
     this.#follow();
   }
@@ -374,40 +381,40 @@ export class Pipeline implements SessionUser {
       const end = this.#scanner.scan(bytes, at);
       const isComplete = end >= 0;
       const next = isComplete ? end : bytes.length;
-      const [order] = this.#orders;
-      const askedCount = this.#detour?.isAsking ? 1 : 0;
-      if (this.#repliesSeen === order.replyCount + askedCount - 1) {
+      const [request] = this.#requests;
+      const askedCount = this.#redirection?.isAsking ? 1 : 0;
+      if (this.#repliesSeen === request.replyCount + askedCount - 1) {
         this.#hasBegun = true;
-        if (isComplete) this.#complete(order);
-        order.taker.take(bytes.subarray(at, next), isComplete);
+        if (isComplete) this.#complete(request);
+        request.sink.take(bytes.subarray(at, next), isComplete);
       } else if (isComplete) this.#repliesSeen++;
       at = next;
     }
   }
 
-  #complete(order: Order): void {
+  #complete(request: ForwardedRequest): void {
     const session = this.#session!;
-    if (order.watch === "begins") this.#watchAt(session);
-    else if (order.watch === "ends") this.#watching = undefined;
-    if (order.changesClient) session.forgetPersona();
+    if (request.watch === "begins") this.#watchAt(session);
+    else if (request.watch === "ends") this.#watching = undefined;
+    if (request.changesClient) session.forgetIdentity();
     this.#shift();
     this.#sentCount--;
   }
 
-  /** Takes the first order away. */
-  #shift(): Order {
-    const order = this.#orders.shift()!;
+  /** Takes the first request away. */
+  #shift(): ForwardedRequest {
+    const request = this.#requests.shift()!;
     if (!this.isBusy) this.#waitLimit.clear();
-    this.#bytes -= order.bytes.length;
+    this.#bytes -= request.bytes.length;
     this.#repliesSeen = 0;
     this.#hasBegun = false;
-    this.#detour = undefined;
-    this.#detourCount = 0;
+    this.#redirection = undefined;
+    this.#redirectionCount = 0;
     this.#sinceMs = undefined;
     this.#retryMs = RETRY_MS_MIN;
     // However a transaction ends, its keys are watched no more.
-    if (order.watch === "ends") this.unwatch();
-    return order;
+    if (request.watch === "ends") this.unwatch();
+    return request;
   }
 
   #rest(): void {
@@ -422,24 +429,24 @@ export class Pipeline implements SessionUser {
       return;
     }
     this.#forgetSession();
-    if (rest !== undefined) this.#orders[0] = this.#waitedOn(rest);
+    if (rest !== undefined) this.#requests[0] = this.#waitedOn(rest);
     const [word, , node = ""] = text.split(" ");
-    if (word === "TRYAGAIN" && this.#orders[0].whenApart !== undefined) {
+    if (word === "TRYAGAIN" && this.#requests[0].whenApart !== undefined) {
       return this.#runApart(text);
     }
     const isRedirected = word === "MOVED" || word === "ASK";
     const isKnown = isRedirected && this.#parts.map.has(node);
-    if (!isKnown || ++this.#detourCount > DETOURS_MAX) {
+    if (!isKnown || ++this.#redirectionCount > REDIRECTIONS_MAX) {
       this.#retryLater(isRedirected ? UNSETTLED : text);
       return;
     }
-    this.#detour = { node, isAsking: word === "ASK" };
+    this.#redirection = { node, isAsking: word === "ASK" };
     this.#sendOn();
   }
 
-  /** The first order, which has waited for keys, as it goes on. */
-  #waitedOn({ leftMs = Infinity, command }: WaitRest): Order {
-    const [first] = this.#orders;
+  /** The first request, which has waited for keys, as it goes on. */
+  #waitedOn({ leftMs = Infinity, command }: WaitRest): ForwardedRequest {
+    const [first] = this.#requests;
     const { bytes, untilMs = this.#parts.clock.monotonicMs() + leftMs } = first;
     this.#bytes += (command ?? bytes).length - bytes.length;
     return {
@@ -462,7 +469,7 @@ export class Pipeline implements SessionUser {
   }
 
   onLost(isFinal: boolean = false): void {
-    const inFlight = this.#orders.slice(0, this.#sentCount);
+    const inFlight = this.#requests.slice(0, this.#sentCount);
     const isHarmless = !isFinal && !this.#hasBegun &&
       inFlight.every(({ isRepeatable }) => isRepeatable);
     this.#forgetSession();

@@ -10,11 +10,11 @@
 import { borrowBytes, copyBytes, returnBytes } from "../../base/byte_pool.ts";
 import { ReplyScanner } from "../../base/resp/replies.ts";
 import type { Core } from "../../core/mod.ts";
-import type { ErrandParts } from "./errands.ts";
+import type { Upstream } from "./subrequests.ts";
 import { errorReply } from "./joined_replies.ts";
 import { Part, type PartOwner } from "./part.ts";
 import { type NodeMap, Pipeline } from "./pipeline.ts";
-import type { Persona } from "./session.ts";
+import type { ClientIdentity } from "./session.ts";
 
 /** The client of a {@linkcode Scatter}. */
 export interface ScatterOwner {
@@ -42,14 +42,14 @@ const PART_SHIFT = 15;
 /** Replies of several parts are joined here, so that the client's output is written once. */
 const merged = new Uint8Array(64 * 1024);
 
-/** See the top of the file. */
+/** Sorts a client's commands into parts, and merges the parts' replies. */
 export class Scatter implements PartOwner {
   readonly parts: Part[];
   bytes: Uint8Array;
   /** The runs of consecutive commands for one node. */
   runCount = 1;
   isClosed = false;
-  readonly #way: ErrandParts;
+  readonly #upstream: Upstream;
   readonly #owner: ScatterOwner;
   readonly #commands: number[];
   /** Takes the place of all parts after `startInSequence`. */
@@ -63,18 +63,18 @@ export class Scatter implements PartOwner {
 
   /** @param bytes borrowed, with the `length` bytes of its first command */
   constructor(
-    way: ErrandParts,
+    upstream: Upstream,
     owner: ScatterOwner,
     bytes: Uint8Array,
     length: number,
     slot: number,
     isRepeatable: boolean,
   ) {
-    const part = new Part(this, way.map.leaderOf(slot)!);
+    const part = new Part(this, upstream.map.leaderOf(slot)!);
     this.bytes = bytes;
     part.byteCount = length;
     part.commandCount = 1;
-    this.#way = way;
+    this.#upstream = upstream;
     this.#owner = owner;
     this.parts = [part];
     this.#commands = [length, isRepeatable ? slot | REPEATABLE : slot];
@@ -91,8 +91,8 @@ export class Scatter implements PartOwner {
     return this.#commands.length >> 1;
   }
 
-  persona(): Persona {
-    return this.#way.persona();
+  identity(): ClientIdentity {
+    return this.#upstream.identity();
   }
 
   /** Adds the next command of the client's query. `take` has to follow. */
@@ -169,10 +169,10 @@ export class Scatter implements PartOwner {
   }
 
   /** Has the commands that wait at other nodes checked against the client's present permissions. */
-  renewPersona(): void {
+  renewIdentity(): void {
     for (const { carrier, fallback } of this.#carried) {
-      carrier?.renewPersona(this.persona());
-      fallback?.pipeline.renewPersona();
+      carrier?.renewIdentity(this.identity());
+      fallback?.pipeline.renewIdentity();
     }
   }
 
@@ -251,7 +251,7 @@ export class Scatter implements PartOwner {
     if (!isHarmless || this.#isInReply) return this.#fail();
     const onDrained: (() => void)[] = [];
     const pipeline = new Pipeline({
-      ...this.#way,
+      ...this.#upstream,
       whenRoom: () =>
         part.first === undefined
           ? undefined
@@ -275,7 +275,7 @@ export class Scatter implements PartOwner {
       take(errorReply(text));
     };
     for (const command of rest) {
-      pipeline.add({ ...command, replyCount: 1, taker: { take, refuse } });
+      pipeline.add({ ...command, replyCount: 1, sink: { take, refuse } });
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * A client's stand-in at another node: a flow that carries commands there and their
+ * A client's proxy client at another node: a flow that carries commands there and their
  * replies back, byte for byte. One client or share uses it at a time, for as long as
  * something of it is under way, and it becomes that client by a note:
  *
@@ -26,7 +26,7 @@ import type { Flow, FlowEvents } from "../bus/flow.ts";
 export const COMMAND_FLOWS = "commands";
 
 /** Words that say who a client is, and what it may do. Another list, another client. */
-export type Persona = readonly string[];
+export type ClientIdentity = readonly string[];
 
 /** How a command goes on elsewhere that has waited for keys. */
 export interface WaitRest {
@@ -76,13 +76,13 @@ export interface SessionUser {
   onLost(isFinal?: boolean): void;
 }
 
-/** See the top of the file. */
+/** The forwarding node's end of a flow to a proxy client. */
 export class Session implements FlowEvents {
   readonly node: string;
   /** Undefined while nobody uses it. */
   user: SessionUser | undefined = undefined;
   #flow!: Flow;
-  #persona: Persona | undefined = undefined;
+  #identity: ClientIdentity | undefined = undefined;
   /** Commands that have not left, the first of them from `#sentBytes` on. */
   #unsent: Uint8Array[] = [];
   #sentBytes = 0;
@@ -109,11 +109,11 @@ export class Session implements FlowEvents {
   }
 
   /** Speaks for a client from the next command on. */
-  become(persona: Persona): void {
-    if (persona === this.#persona) return;
-    this.#persona = persona;
+  become(identity: ClientIdentity): void {
+    if (identity === this.#identity) return;
+    this.#identity = identity;
     // Nothing that has not left belongs to another client.
-    this.#flow.note("as", ...persona);
+    this.#flow.note("as", ...identity);
   }
 
   /** The next so many bytes are one of `count` shares for which slots are locked there (T13). */
@@ -122,8 +122,8 @@ export class Session implements FlowEvents {
   }
 
   /** The other node knows the client by something that it has changed itself. */
-  forgetPersona(): void {
-    this.#persona = undefined;
+  forgetIdentity(): void {
+    this.#identity = undefined;
   }
 
   /** Sends a command, together with others of this turn. The bytes must stay as they are. */

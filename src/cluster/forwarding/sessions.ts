@@ -7,7 +7,7 @@ import { COMMAND_FLOWS, Session } from "./session.ts";
 const TRIM_MS = 1000;
 
 /** Sessions at one node. */
-interface Shelf {
+interface Pool {
   /** Those in use and the idle ones. */
   readonly all: Set<Session>;
   /** Those that nobody uses, the one last used at the end. */
@@ -16,10 +16,10 @@ interface Shelf {
   leastIdle: number;
 }
 
-/** See the top of the file. */
+/** A pool of sessions for each node. */
 export class Sessions {
   readonly #links: Links;
-  readonly #shelves = new Map<string, Shelf>();
+  readonly #pools = new Map<string, Pool>();
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
   constructor(links: Links) {
@@ -28,8 +28,8 @@ export class Sessions {
 
   /** A session, which `give` takes back; undefined while the node is out of reach: see `reach`. */
   take(node: string): Session | undefined {
-    const shelf = this.#shelfOf(node);
-    return this.#takeIdle(shelf) ?? this.#open(node, shelf);
+    const pool = this.#poolOf(node);
+    return this.#takeIdle(pool) ?? this.#open(node, pool);
   }
 
   /** Whether `take` would have a session. */
@@ -39,31 +39,31 @@ export class Sessions {
     return session !== undefined;
   }
 
-  #shelfOf(node: string): Shelf {
-    let shelf = this.#shelves.get(node);
-    if (shelf === undefined) {
-      shelf = { all: new Set(), idle: [], leastIdle: 0 };
-      this.#shelves.set(node, shelf);
+  #poolOf(node: string): Pool {
+    let pool = this.#pools.get(node);
+    if (pool === undefined) {
+      pool = { all: new Set(), idle: [], leastIdle: 0 };
+      this.#pools.set(node, pool);
       this.#timer ??= setTimeout(this.#trim, TRIM_MS);
     }
-    return shelf;
+    return pool;
   }
 
-  #takeIdle(shelf: Shelf): Session | undefined {
+  #takeIdle(pool: Pool): Session | undefined {
     for (;;) {
-      const session = shelf.idle.pop();
+      const session = pool.idle.pop();
       if (session?.isOver) continue;
-      shelf.leastIdle = Math.min(shelf.leastIdle, shelf.idle.length);
+      pool.leastIdle = Math.min(pool.leastIdle, pool.idle.length);
       return session;
     }
   }
 
-  #open(node: string, shelf: Shelf): Session | undefined {
+  #open(node: string, pool: Pool): Session | undefined {
     const session = new Session(node);
     const flow = this.#links.open(node, COMMAND_FLOWS, [], session);
     if (flow === undefined) return undefined;
     session.start(flow);
-    shelf.all.add(session);
+    pool.all.add(session);
     return session;
   }
 
@@ -76,33 +76,33 @@ export class Sessions {
   give(session: Session): void {
     session.user = undefined;
     if (session.isSpent) session.end();
-    if (!session.isOver) this.#shelfOf(session.node).idle.push(session);
+    if (!session.isOver) this.#poolOf(session.node).idle.push(session);
   }
 
   /** Nothing more is to be heard from a node: its sessions are lost. */
   abandon(node: string): void {
-    const shelf = this.#shelves.get(node);
-    if (shelf === undefined) return;
-    this.#shelves.delete(node);
-    for (const session of shelf.all) session.lose();
+    const pool = this.#pools.get(node);
+    if (pool === undefined) return;
+    this.#pools.delete(node);
+    for (const session of pool.all) session.lose();
   }
 
   /** Ends half of those that nobody has needed since the last look. */
   readonly #trim = (): void => {
     this.#timer = undefined;
-    for (const [node, shelf] of [...this.#shelves]) {
-      const { idle, all } = shelf;
-      const spare = Math.ceil(Math.min(shelf.leastIdle, idle.length) / 2);
+    for (const [node, pool] of [...this.#pools]) {
+      const { idle, all } = pool;
+      const spare = Math.ceil(Math.min(pool.leastIdle, idle.length) / 2);
       for (const session of idle.splice(0, spare)) session.end();
       for (const session of all) if (session.isOver) all.delete(session);
-      if (all.size === 0) this.#shelves.delete(node);
-      shelf.leastIdle = idle.length;
+      if (all.size === 0) this.#pools.delete(node);
+      pool.leastIdle = idle.length;
     }
-    if (this.#shelves.size > 0) this.#timer = setTimeout(this.#trim, TRIM_MS);
+    if (this.#pools.size > 0) this.#timer = setTimeout(this.#trim, TRIM_MS);
   };
 
   close(): void {
     clearTimeout(this.#timer);
-    for (const node of [...this.#shelves.keys()]) this.abandon(node);
+    for (const node of [...this.#pools.keys()]) this.abandon(node);
   }
 }

@@ -10,7 +10,7 @@
 import { borrowBytes, copyBytes, returnBytes } from "../../base/byte_pool.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
 import type { Carrier, Chunk, Part } from "./part.ts";
-import type { Persona, Session, SessionUser } from "./session.ts";
+import type { ClientIdentity, Session, SessionUser } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 
 /** The locks of pipelines in one shard (T13). */
@@ -20,9 +20,9 @@ export interface ShareLocks {
   count: number;
 }
 
-/** See the top of the file. */
+/** Sends its parts over one session, and hands each its replies. */
 export class Share implements SessionUser, Carrier {
-  readonly persona: Persona;
+  readonly identity: ClientIdentity;
   byteCount: number;
   readonly #sessions: Pick<Sessions, "take" | "give">;
   readonly #parts: Part[];
@@ -37,7 +37,7 @@ export class Share implements SessionUser, Carrier {
 
   constructor(sessions: Pick<Sessions, "take" | "give">, first: Part) {
     this.#sessions = sessions;
-    this.persona = first.owner.persona();
+    this.identity = first.owner.identity();
     this.#parts = [first];
     this.byteCount = first.byteCount;
   }
@@ -62,7 +62,7 @@ export class Share implements SessionUser, Carrier {
   /** To be called when all shares under the same locks are connected. */
   send(): void {
     if (this.#session === undefined) return;
-    this.#session.become(this.persona);
+    this.#session.become(this.identity);
     const parts = this.#parts;
     if (parts.length === 1) {
       return void this.#send(parts[0].bytesFrom(0), false);
@@ -207,7 +207,7 @@ export class Share implements SessionUser, Carrier {
     this.#settle();
   }
 
-  renewPersona(persona: Persona): void {
-    this.#session!.become(persona);
+  renewIdentity(identity: ClientIdentity): void {
+    this.#session!.become(identity);
   }
 }

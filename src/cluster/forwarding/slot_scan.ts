@@ -5,7 +5,7 @@ import { bulkOf, isError } from "../../base/resp/replies.ts";
 import { sleep } from "../../base/sleep.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { ClusterMap } from "./cluster_map.ts";
-import type { Errands } from "./errands.ts";
+import type { Subrequests } from "./subrequests.ts";
 import { arrayOf, elements, errorReply, join } from "./joined_replies.ts";
 import {
   BLESSED,
@@ -14,7 +14,7 @@ import {
   slotCursorText,
   startOf,
 } from "./slot_cursor.ts";
-import { PATIENCE_MS, UNSETTLED } from "./unavailable.ts";
+import { RETRY_TIMEOUT_MS, UNSETTLED } from "./unavailable.ts";
 
 const STEP = ["cluster", "scanstep"].map(toBytes);
 const END = arrayOf([toBytes("$1\r\n0\r\n"), arrayOf([])]);
@@ -24,11 +24,11 @@ const RETRY_MS = 10;
 /** Resolves to the reply of each shard. */
 export function runInAll(
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   command: readonly Uint8Array[],
 ): Promise<Uint8Array[]> {
   return Promise.all(
-    map.shards().map(({ slot }) => errands.run(slot, command)),
+    map.shards().map(({ slot }) => subrequests.run(slot, command)),
   );
 }
 
@@ -36,7 +36,7 @@ export function runInAll(
 export function scanSlots(
   [text, ...options]: readonly Uint8Array[],
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
   isBlessed: boolean = false,
 ): Promise<Uint8Array> {
   const step = isBlessed ? [...STEP, toBytes(BLESSED)] : STEP;
@@ -48,7 +48,7 @@ export function scanSlots(
     const target = map.scannerOf(cursor.slot, isAtTarget(cursor));
     if (target === undefined) continue;
     const words = [...step, toBytes(slotCursorText(cursor)), ...options];
-    return errands.run(target, words);
+    return subrequests.run(target, words);
   }
   return Promise.resolve(END);
 }
@@ -57,9 +57,9 @@ export function scanSlots(
 export async function listKeys(
   command: readonly Uint8Array[],
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
 ): Promise<Uint8Array> {
-  const before = await runInAll(map, errands, STEP);
+  const before = await runInAll(map, subrequests, STEP);
   const error = before.find(isError);
   if (error !== undefined) return error;
   const stamps = before.map((one) => fromBytes(bulkOf(one)!).split(" "));
@@ -67,17 +67,17 @@ export async function listKeys(
     stamps.reduce((all, [count]) => all + Number(count), 0) ===
       map.slotCount;
   if (isAgreed && !map.hasOpenSlots) {
-    const replies = await runInAll(map, errands, command);
-    const after = await runInAll(map, errands, STEP);
+    const replies = await runInAll(map, subrequests, command);
+    const after = await runInAll(map, subrequests, STEP);
     if (String(after) === String(before)) return join(replies, "elements");
   }
-  return await scanKeys(command[1], map, errands);
+  return await scanKeys(command[1], map, subrequests);
 }
 
 async function scanKeys(
   pattern: Uint8Array,
   map: ClusterMap,
-  errands: Pick<Errands, "run">,
+  subrequests: Pick<Subrequests, "run">,
 ): Promise<Uint8Array> {
   const options = [
     toBytes("MATCH"),
@@ -89,7 +89,7 @@ async function scanKeys(
   let stalledMs = 0;
   do {
     const words = [toBytes(cursor), ...options];
-    const reply = await scanSlots(words, map, errands);
+    const reply = await scanSlots(words, map, subrequests);
     if (isError(reply)) return reply;
     const [next, found] = elements(reply);
     for (const key of elements(found)) keys.set(fromBytes(key), key);
@@ -97,7 +97,7 @@ async function scanKeys(
     cursor = fromBytes(bulkOf(next)!);
     // The nodes disagree about the slot's owner.
     stalledMs = cursor === before && cursor !== "0" ? stalledMs + RETRY_MS : 0;
-    if (stalledMs > PATIENCE_MS) return errorReply(UNSETTLED);
+    if (stalledMs > RETRY_TIMEOUT_MS) return errorReply(UNSETTLED);
     if (stalledMs > 0) await sleep(RETRY_MS);
   } while (cursor !== "0");
   return arrayOf([...keys.values()]);

@@ -10,7 +10,7 @@ import { TIMER_MS_MAX } from "../../base/limits.ts";
 /** It is told again after that: a command that is held up there does not wait yet. */
 const REPEAT_MS = 100;
 
-/** See the top of the file. */
+/** Calls back at a deadline, and then at intervals until it is cleared. */
 export class WaitLimit {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #onTimeUp: () => void;

@@ -6,8 +6,9 @@
 
 import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
 import { frameOf } from "../../base/resp/encoder.ts";
-import { ErrandLost, type ErrandParts } from "./errands.ts";
-import { type Order, Pipeline } from "./pipeline.ts";
+import { OutcomeUnknown } from "../transactions/errors.ts";
+import type { Upstream } from "./subrequests.ts";
+import { type ForwardedRequest, Pipeline } from "./pipeline.ts";
 import type { Traits } from "../../framework/traits.ts";
 
 const CHECK = concatenated(
@@ -26,14 +27,17 @@ export function isWatchCheck(
   return queue.length === 1 && queue[0].entry.traits.watch === "ends";
 }
 
-/** Adds an order whose reply is short, and resolves to that reply. */
-function ask(pipeline: Pipeline, order: Omit<Order, "taker">): Promise<string> {
+/** Adds a request whose reply is short, and resolves to that reply. */
+function ask(
+  pipeline: Pipeline,
+  request: Omit<ForwardedRequest, "sink">,
+): Promise<string> {
   return new Promise((resolve) => {
     let reply = "";
     pipeline.add({
-      ...order,
+      ...request,
       onUnwatched: () => resolve(NULL),
-      taker: {
+      sink: {
         take: (bytes, isComplete) => {
           reply += fromBytes(bytes);
           if (isComplete) resolve(reply);
@@ -55,20 +59,20 @@ export async function endWatch(pipeline: Pipeline): Promise<boolean> {
       });
 }
 
-/** See the top of the file. */
+/** One client's watches, with a pipeline for each shard. */
 export class RemoteWatches {
-  readonly #parts: ErrandParts;
+  readonly #parts: Upstream;
   /** By the leader that was expected. */
   readonly #pipelines = new Map<string | undefined, Pipeline>();
   /** Some keys could not be watched, so they count as changed. */
   #isLost = false;
-  #onLost: (error: ErrandLost) => void = () => {};
+  #onLost: (error: OutcomeUnknown) => void = () => {};
 
-  constructor(parts: ErrandParts) {
+  constructor(parts: Upstream) {
     this.#parts = parts;
   }
 
-  /** Watches keys; resolves to WATCH's reply. Rejects with `ErrandLost`. */
+  /** Watches keys; resolves to WATCH's reply. Rejects with `OutcomeUnknown`. */
   async watch(
     keys: readonly { readonly name: string; readonly slot: number }[],
   ): Promise<string> {
@@ -125,7 +129,7 @@ export class RemoteWatches {
       onLost: () => {
         this.#isLost = true;
         this.#pipelines.delete(leader);
-        this.#onLost(new ErrandLost());
+        this.#onLost(new OutcomeUnknown());
       },
     });
     this.#pipelines.set(leader, pipeline);

@@ -20,7 +20,7 @@ export function catalogRules(
   const { access, core } = server;
   const callers = new WaitQueue("work");
   catalog.onReady = () => {
-    forwarding.renewPersonas();
+    forwarding.renewIdentities();
     if (!catalog.isBehind || !shard.isLeading) callers.resumeAll();
   };
   return [

@@ -8,7 +8,7 @@ import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { ClientError, withClientErrors } from "../../base/client_error.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
-import { ErrandLost } from "../forwarding/errands.ts";
+import { OutcomeUnknown } from "../transactions/errors.ts";
 import type { ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
 import type { Client } from "../../framework/client.ts";
@@ -133,7 +133,10 @@ export class ShardQueries implements SeriesShards {
     isRepeatable: boolean,
     timeoutMs = 0,
   ): Promise<Uint8Array[]> {
-    const errands = this.#node.forwarding.errandsOf(client, isRepeatable);
+    const subrequests = this.#node.forwarding.subrequestsOf(
+      client,
+      isRepeatable,
+    );
     const late = Promise.withResolvers<never>();
     const timer = timeoutMs === 0 ? undefined : setTimeout(
       () => late.reject(new ClientError(TIMED_OUT)),
@@ -141,15 +144,15 @@ export class ShardQueries implements SeriesShards {
     );
     try {
       const replies = requests.map(([slot, words]) =>
-        errands.run(slot, words.map(toBytes)).then(contentOf)
+        subrequests.run(slot, words.map(toBytes)).then(contentOf)
       );
       return await Promise.race([Promise.all(replies), late.promise]);
     } catch (error) {
-      if (!(error instanceof ErrandLost)) throw error;
+      if (!(error instanceof OutcomeUnknown)) throw error;
       throw new ClientError("TRYAGAIN The connection to a shard was lost");
     } finally {
       clearTimeout(timer);
-      errands.close();
+      subrequests.close();
     }
   }
 

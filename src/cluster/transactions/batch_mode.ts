@@ -15,7 +15,7 @@ const REST_PERIODS_MAX = 128;
 /** A period that is so many times as long as the one before has had a pause of the process. */
 const PAUSE_FACTOR = 2;
 
-/** See the top of the file. */
+/** Turns the scheduler's batch mode on and off by the node's rate of reads. */
 export class BatchMode {
   readonly #favorThroughput: FavorThroughput | undefined;
   /** The periods since it began; undefined while it is off. */

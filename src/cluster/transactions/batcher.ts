@@ -22,21 +22,21 @@ export interface BatcherParts<Member> {
   readonly monotonicMs: () => number;
   readonly gathering: Gathering;
   /** How long a batch may hold up the next. */
-  readonly patienceMs: () => number;
+  readonly batchTimeoutMs: () => number;
   /** Calls back when the batch after one that has ended may begin. */
   readonly later: (callback: () => void) => void;
   /**
    * Runs members in one job, and resolves to those that come first in the next batch.
-   * Rejects with `Refusal` if nothing has happened. A job that is not hasty is never cancelled.
+   * Rejects with `Refusal` if nothing has happened. A job that does not fail fast is never cancelled.
    */
   together(members: Member[], job: Job): Promise<readonly Member[]>;
   /** Runs a member whose batch has failed, so that one cannot fail or delay the others. */
   alone(member: Member, reason?: Error): void;
 }
 
-/** See the top of the file. */
+/** Queues members, and runs one batch of them at a time. */
 export class Batcher<Member extends { readonly weight: number }> {
-  /** Whoever adds a client's member tells it of the arrival, and the client's pace of the answer. */
+  /** Whoever adds a client's member tells it of the arrival, and the client's timing of the answer. */
   readonly gathering: Gathering;
   readonly #parts: BatcherParts<Member>;
   #queue: Member[] = [];
@@ -91,9 +91,9 @@ export class Batcher<Member extends { readonly weight: number }> {
     this.#hasRest = end >= 0;
     const job = this.#job = new Job(parts.kind);
     job.contention = this.#contention;
-    job.isHasty = true;
+    job.failsFast = true;
     // One timer serves many batches.
-    this.#timer ??= setTimeout(this.#check, parts.patienceMs());
+    this.#timer ??= setTimeout(this.#check, parts.batchTimeoutMs());
     parts.together(members, job).then((rest) => {
       if (rest.length > 0) this.#queue = [...rest, ...this.#queue];
       this.#hasRest ||= rest.length > 0;
@@ -116,12 +116,12 @@ export class Batcher<Member extends { readonly weight: number }> {
     this.#timer = undefined;
     if (job === undefined) return;
     const nowMs = this.#parts.monotonicMs();
-    const leftMs = this.#startMs + this.#parts.patienceMs() - nowMs;
+    const leftMs = this.#startMs + this.#parts.batchTimeoutMs() - nowMs;
     if (leftMs > 0) {
       this.#timer = setTimeout(this.#check, Math.ceil(leftMs));
       return;
     }
-    if (job.isHasty) {
+    if (job.failsFast) {
       this.#pausedUntilMs = nowMs + PAUSE_MS;
       job.cancel();
     }

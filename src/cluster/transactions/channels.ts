@@ -15,7 +15,7 @@ import { TRANSACTION_FLOWS, Wire, type WireEvents } from "./wire.ts";
 import { NO_ROOM, type ReplyClaim } from "../forwarding/copy_budget.ts";
 
 /** Takes a reply; undefined if the channel was lost before it came. */
-export type ReplyTaker = (reply: Reply | undefined) => void;
+export type ReplyCallback = (reply: Reply | undefined) => void;
 
 /** One end of a connection that delivers messages in order. */
 export interface Port<Message> {
@@ -47,7 +47,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   readonly #parts: ChannelsParts;
   readonly #asked = new TransientMap<
     number,
-    { readonly take: ReplyTaker; readonly claim: ReplyClaim | undefined }
+    { readonly take: ReplyCallback; readonly claim: ReplyClaim | undefined }
   >();
   #lastNumber = 0;
 
@@ -57,10 +57,10 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   }
 
   /**
-   * Sends a request. The taker is called once, and never within this call.
+   * Sends a request. `take` is called once, and never within this call.
    * @param claim has to find room for a long reply
    */
-  ask(message: Request, take: ReplyTaker, claim?: ReplyClaim): void {
+  ask(message: Request, take: ReplyCallback, claim?: ReplyClaim): void {
     if (this.isLost) return queueMicrotask(() => take(undefined));
     const number = ++this.#lastNumber;
     this.#asked.set(number, { take, claim });
@@ -102,7 +102,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   }
 }
 
-/** See the top of the file. */
+/** Opens channels on demand, and replaces those that are lost. */
 export class Channels {
   readonly #parts: ChannelsParts;
   readonly #channels = new Map<string, Channel>();

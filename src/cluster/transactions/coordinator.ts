@@ -4,7 +4,7 @@ import type { Clock } from "../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
-import { PATIENCE_MS } from "../forwarding/unavailable.ts";
+import { RETRY_TIMEOUT_MS } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
 import type { Contention } from "./contention.ts";
 import {
@@ -67,7 +67,7 @@ export class Job {
   waitedMs = 0;
   isCancelled = false;
   /** Only a conflict is followed by another attempt. Its owner has another way to try. */
-  isHasty = false;
+  failsFast = false;
   /** Its replies are known to be long, so it runs after the others of which that is known. */
   isLong = false;
   /** That of its kind, if it is a batch. */
@@ -81,7 +81,7 @@ export class Job {
   /** Tells participants how to treat it beside blocked clients. */
   get idSuffix(): string {
     const isUrgent = this.waiter?.hasTurn ?? this.waitedMs > YIELD_MS_MAX;
-    return (this.isHasty && this.kind === "run" ? BATCHED : "") +
+    return (this.failsFast && this.kind === "run" ? BATCHED : "") +
       (isUrgent ? URGENT : "");
   }
 
@@ -99,15 +99,15 @@ export class Job {
 export const CANCELLED = "ERR The client has disconnected";
 
 /** Counters for `INFO`. The first two count clients' commands, however they were batched. */
-export interface CoordinatorFigures {
+export interface CoordinatorMetrics {
   committed: number;
   failed: number;
   retried: number;
 }
 
-/** See the top of the file. */
+/** Repeats each job's attempts until one commits, fails for good, or runs out of time. */
 export class Coordinator {
-  readonly figures: CoordinatorFigures = {
+  readonly metrics: CoordinatorMetrics = {
     committed: 0,
     failed: 0,
     retried: 0,
@@ -139,7 +139,7 @@ export class Coordinator {
   }
 
   /** How long a batch may take before its members run alone. */
-  get patienceMs(): number {
+  get batchTimeoutMs(): number {
     return BATCH_MS + BATCH_COMMITS * this.#commitMs;
   }
 
@@ -191,7 +191,7 @@ export class Coordinator {
     job.waitedMs = 0;
     this.#jobs.add(job);
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
-    let patientUntilMs: number | undefined = undefined;
+    let retryUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
       const claim = new ReplyClaim(this.#parts.copyBudget);
       const attempt = job.attempt = new Transaction({
@@ -229,21 +229,23 @@ export class Coordinator {
             error.message === TOO_SLOW && job.hasMostlyWaited;
           throw isBlocked ? new Refusal(BLOCKED) : error;
         }
-        if (error.message === NO_ROOM && !job.isLong && !job.isHasty) {
+        if (error.message === NO_ROOM && !job.isLong && !job.failsFast) {
           this.#end(job);
           job.isLong = true;
           return this.#inTurn(job, body);
         }
         // A conflict shows that the shard serves again.
-        if (error.isConflict) patientUntilMs = undefined;
-        else patientUntilMs ??= job.isHasty ? -Infinity : nowMs + PATIENCE_MS;
-        if (nowMs > Math.min(job.untilMs, patientUntilMs ?? Infinity)) {
+        if (error.isConflict) retryUntilMs = undefined;
+        else {retryUntilMs ??= job.failsFast
+            ? -Infinity
+            : nowMs + RETRY_TIMEOUT_MS;}
+        if (nowMs > Math.min(job.untilMs, retryUntilMs ?? Infinity)) {
           this.#end(job);
           const isSlow = nowMs > job.untilMs && !job.hasMostlyWaited;
           throw new Refusal(isSlow ? TOO_SLOW : error.message);
         }
         job.waitedMs = nowMs - beganMs;
-        this.figures.retried++;
+        this.metrics.retried++;
         if (error.message === HAS_WAITER) {
           await backOff(Math.min(retries, YIELD_DOUBLINGS_MAX));
         } else if (!error.isConflict) await backOff(retries);

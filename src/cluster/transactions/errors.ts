@@ -41,7 +41,7 @@ export class Refusal extends Error {
   override readonly name = "Refusal";
 }
 
-/** The decider was asked to commit and has not answered (T10). */
+/** A node has not answered a write, or the decider the request to commit (T10). */
 export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
 }

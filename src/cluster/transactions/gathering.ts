@@ -43,8 +43,8 @@ export interface GatheringParts {
   onWait(): void;
 }
 
-/** One client's rhythm. */
-export class Pace {
+/** When one client has sent its last command, and how promptly it usually sends the next. */
+export class ClientTiming {
   gathering: Gathering | undefined = undefined;
   state: "waiting" | "sent" | "answered" = "answered";
   score = 0;
@@ -66,8 +66,8 @@ export class Gathering {
   /** Called when a batch that `holds` has kept back may begin without a further arrival. */
   onDue: () => void = () => {};
   /** The eager clients of the next batch, and those of earlier ones. */
-  #waiting: Pace[] = [];
-  readonly #expected: Pace[] = [];
+  #waiting: ClientTiming[] = [];
+  readonly #expected: ClientTiming[] = [];
   /** Moving averages of the time from a batch's start to an answer, and between arrivals. */
   #serviceMs = 0.5;
   #gapMs: number;
@@ -88,30 +88,30 @@ export class Gathering {
   }
 
   /** A client's command has joined the next batch. `holds` has to follow. */
-  arrive(pace: Pace): void {
+  arrive(timing: ClientTiming): void {
     const nowMs = this.#parts.monotonicMs();
-    const isPrompt = pace.gathering === this && nowMs <= pace.dueMs;
-    pace.score = isPrompt
-      ? Math.min(pace.score + 1, SCORE_MAX)
-      : Math.max(pace.score - 2, 0);
-    pace.gathering = this;
-    pace.state = "waiting";
+    const isPrompt = timing.gathering === this && nowMs <= timing.dueMs;
+    timing.score = isPrompt
+      ? Math.min(timing.score + 1, SCORE_MAX)
+      : Math.max(timing.score - 2, 0);
+    timing.gathering = this;
+    timing.state = "waiting";
     const gapMs = Math.min(nowMs - this.#arrivedMs, 4 * this.#gapMsMax);
     this.#gapMs += WEIGHT * (gapMs - this.#gapMs);
     this.#arrivedMs = nowMs;
     if (this.#waiting.length === 0) this.#sinceMs = nowMs;
     this.#hasProgressed = true;
-    pace.sentMs = nowMs;
-    if (pace.score >= EAGER_SCORE) this.#waiting.push(pace);
+    timing.sentMs = nowMs;
+    if (timing.score >= EAGER_SCORE) this.#waiting.push(timing);
     else this.#isUrgent = true;
   }
 
-  noteAnswer(pace: Pace): void {
+  noteAnswer(timing: ClientTiming): void {
     const nowMs = this.#parts.monotonicMs();
-    const serviceMs = Math.min(nowMs - pace.sentMs, SERVICE_MS_MAX);
+    const serviceMs = Math.min(nowMs - timing.sentMs, SERVICE_MS_MAX);
     this.#serviceMs += WEIGHT * (serviceMs - this.#serviceMs);
-    pace.state = "answered";
-    pace.dueMs = nowMs + PROMPT_FACTOR * this.#serviceMs;
+    timing.state = "answered";
+    timing.dueMs = nowMs + PROMPT_FACTOR * this.#serviceMs;
     this.#hasProgressed = true;
   }
 
@@ -139,11 +139,13 @@ export class Gathering {
     this.close();
     this.#steps = 0;
     this.#waiting = [];
-    for (const pace of waiting) {
-      if (pace.state !== "waiting") continue;
-      pace.state = "sent";
-      pace.sentMs = nowMs;
-      if (this.#expected.length < 4 * BATCH_CLIENTS) this.#expected.push(pace);
+    for (const timing of waiting) {
+      if (timing.state !== "waiting") continue;
+      timing.state = "sent";
+      timing.sentMs = nowMs;
+      if (this.#expected.length < 4 * BATCH_CLIENTS) {
+        this.#expected.push(timing);
+      }
     }
     return false;
   }
@@ -157,11 +159,11 @@ export class Gathering {
   #countExpected(nowMs: number): number {
     const expected = this.#expected;
     let count = 0;
-    for (const pace of expected) {
-      const isComing = pace.gathering === this &&
-        (pace.state === "sent" ||
-          pace.state === "answered" && nowMs <= pace.dueMs);
-      if (isComing) expected[count++] = pace;
+    for (const timing of expected) {
+      const isComing = timing.gathering === this &&
+        (timing.state === "sent" ||
+          timing.state === "answered" && nowMs <= timing.dueMs);
+      if (isComing) expected[count++] = timing;
     }
     while (expected.length > count) expected.pop();
     return count;

@@ -166,7 +166,7 @@ export interface LockListener {
   onReleased(): void;
 }
 
-/** See the top of the file. */
+/** Grants and releases locks, and moves the queue up. */
 export class LockTable {
   readonly #held = new LockCounts();
   /** The locks that the queue asks for. */

@@ -33,7 +33,7 @@ interface Group {
   effects: string;
 }
 
-/** See the top of the file. */
+/** The effects and messages of a branch's commands, in order. */
 export class RedoLog {
   #entries: RedoEntry[] = [];
   #effects = "";

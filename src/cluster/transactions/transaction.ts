@@ -113,7 +113,7 @@ function newMark(): number {
   return ++lastMark;
 }
 
-/** See the top of the file. */
+/** Keeps a branch for each shard, and sends the branches their requests. */
 export class Transaction {
   readonly id: string;
   readonly map: ClusterMap;

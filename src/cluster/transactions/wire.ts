@@ -32,7 +32,7 @@ export interface WireEvents<Message> {
   decline?(number: number, bytes: number): Message | undefined;
 }
 
-/** See the top of the file. Anything invalid ends the flow. */
+/** Encodes and decodes the messages of one flow. Anything invalid ends the flow. */
 export class Wire<Sent, Received> implements FlowEvents {
   readonly #sent: Codec<Sent>;
   readonly #received: Codec<Received>;

@@ -3,17 +3,20 @@
 import { copyBytes } from "../../../base/byte_pool.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
 import { LONG_BUFFER_BYTES } from "../../../core/mod.ts";
-import type { ErrandParts, Errands } from "../errands.ts";
-import { Pipeline, type Taker } from "../pipeline.ts";
+import type { Subrequests, Upstream } from "../subrequests.ts";
+import { Pipeline, type ReplySink } from "../pipeline.ts";
 import type { TransactionPlan } from "../plan.ts";
 import { Scatter, type ScatterOwner } from "../scatter.ts";
 import type { RemoteWatches } from "../watches.ts";
-import { Pace } from "../../transactions/gathering.ts";
+import { ClientTiming } from "../../transactions/gathering.ts";
 import type { Running } from "../../transactions/node/client_transactions.ts";
 import type { Client, ForwardedCommands } from "../../../framework/client.ts";
 import type { Blocked, Wait } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
 import { Queue } from "../../../base/queue.ts";
+
+/** The parts of the server that writing a client's replies needs. */
+type OutputHost = Pick<Server, "bufferRoom" | "core" | "stats">;
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;
@@ -27,11 +30,11 @@ const WORKING: Wait = { state: "working", reason: "forwarding" };
 export class ClientCommands implements ForwardedCommands {
   readonly client: Client;
   readonly pipeline: Pipeline;
-  readonly pace: Pace = new Pace();
+  readonly timing: ClientTiming = new ClientTiming();
   /** Where the keys are that are watched or queued, while any are. */
   transaction: TransactionPlan | undefined = undefined;
   /** Parts of a command that is under way. */
-  errands: Errands | undefined = undefined;
+  subrequests: Subrequests | undefined = undefined;
   /** Commands with one key each that are under way. */
   scatter: Scatter | undefined = undefined;
   /** A cross-shard transaction that is under way; of pipelined ones, the last. */
@@ -40,8 +43,8 @@ export class ClientCommands implements ForwardedCommands {
   readonly #pipelined = new Queue<{ text: string | undefined }>();
   /** Keys that are watched besides those of the pipeline and of this node. */
   watches: RemoteWatches | undefined = undefined;
-  readonly #server: Server;
-  readonly #way: ErrandParts;
+  readonly #server: OutputHost;
+  readonly #upstream: Upstream;
   /** The client's next commands wait until these have their replies. */
   #isHeld = false;
   /** The wait of a command that is under way elsewhere. */
@@ -52,20 +55,20 @@ export class ClientCommands implements ForwardedCommands {
   #isReplying = false;
   readonly #afterReply: (() => void)[] = [];
 
-  constructor(server: Server, way: ErrandParts, client: Client) {
+  constructor(server: OutputHost, upstream: Upstream, client: Client) {
     this.#server = server;
-    this.#way = way;
+    this.#upstream = upstream;
     this.client = client;
     this.pipeline = new Pipeline({
-      ...way,
+      ...upstream,
       whenRoom: () => this.#whenRoom(),
-      onIdle: () => this.goOn(),
+      onIdle: () => this.resume(),
       onLost: () => client.port.close(),
     });
   }
 
   get isBusy(): boolean {
-    return this.errands !== undefined || this.running !== undefined ||
+    return this.subrequests !== undefined || this.running !== undefined ||
       this.scatter !== undefined ||
       this.pipeline.isBusy;
   }
@@ -94,7 +97,7 @@ export class ClientCommands implements ForwardedCommands {
     return !this.#pipelined.isEmpty;
   }
 
-  /** Takes a transaction that the client does not wait for; returns the taker of its reply. */
+  /** Takes a transaction that the client does not wait for; returns the sink of its reply. */
   addPipelined(running: Running): (text: string) => void {
     const replies = this.#pipelined;
     const reply: { text: string | undefined } = { text: undefined };
@@ -108,10 +111,10 @@ export class ClientCommands implements ForwardedCommands {
       }
       if (replies.isEmpty) {
         this.running = undefined;
-        this.pace.answer();
+        this.timing.answer();
       }
       if (!this.client.isClosed) this.client.port.flush();
-      this.goOn();
+      this.resume();
     };
   }
 
@@ -123,7 +126,7 @@ export class ClientCommands implements ForwardedCommands {
     isRepeatable: boolean,
   ): Scatter {
     return this.scatter = new Scatter(
-      this.#way,
+      this.#upstream,
       this.#scatterOwner,
       bytes,
       length,
@@ -139,9 +142,9 @@ export class ClientCommands implements ForwardedCommands {
     whenRoom: () => this.#whenRoom(),
     onDone: () => {
       this.scatter = undefined;
-      this.pace.answer();
+      this.timing.answer();
       this.#whenRoom();
-      this.goOn();
+      this.resume();
     },
     onLost: () => this.client.port.close(),
   };
@@ -158,7 +161,7 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   /** The client goes on with its next commands, if it was held up for these. */
-  goOn(): void {
+  resume(): void {
     const { client } = this;
     if (!this.isBusy) this.#server.bufferRoom.removeForwarder(this);
     if (!this.#isHeld || this.isBusy || client.isClosed) return;
@@ -209,10 +212,10 @@ export class ClientCommands implements ForwardedCommands {
 
   /** The client is gone. */
   close(): void {
-    this.pace.gathering = undefined;
+    this.timing.gathering = undefined;
     this.#server.bufferRoom.removeForwarder(this);
     this.pipeline.close();
-    this.errands?.close();
+    this.subrequests?.close();
     this.scatter?.close();
     this.running?.cancel();
     this.watches?.close();
@@ -232,22 +235,22 @@ export class ClientCommands implements ForwardedCommands {
 
   /**
    * Takes the reply of a command.
-   * @param isHeard the client wants to hear it (CLIENT REPLY)
+   * @param wantsReply the client wants to hear it (CLIENT REPLY)
    * @param onReply is told how it begins, when it is complete
    */
-  taker(isHeard: boolean, onReply?: (first: Uint8Array) => void): Taker {
+  sink(wantsReply: boolean, onReply?: (first: Uint8Array) => void): ReplySink {
     let first: Uint8Array | undefined = undefined;
     return {
       take: (bytes, isComplete) => {
         if (onReply !== undefined) first ??= bytes.slice(0, 3);
-        if (isHeard) this.write(bytes, isComplete);
+        if (wantsReply) this.write(bytes, isComplete);
         if (!isComplete) return;
         onReply?.(first!);
         this.noteReplied();
       },
       refuse: (text) => {
         this.#server.stats.countError(text);
-        if (isHeard) this.writeError(text);
+        if (wantsReply) this.writeError(text);
         this.client.port.flush();
         onReply?.(new Uint8Array(3));
       },

@@ -13,20 +13,26 @@ import type { Server } from "../../../server/server.ts";
 import { optionsOf } from "../../options.ts";
 import { Batcher } from "../../transactions/batcher.ts";
 import type { Coordinator, Job } from "../../transactions/coordinator.ts";
-import { Gathering, type Pace } from "../../transactions/gathering.ts";
+import { type ClientTiming, Gathering } from "../../transactions/gathering.ts";
 import type { Part } from "../part.ts";
 import type { Scatter } from "../scatter.ts";
 import type { Sessions } from "../sessions.ts";
 import { Share, type ShareLocks } from "../share.ts";
 
+/** The parts of the server that the dispatcher uses. */
+type DispatcherHost = Pick<
+  Server,
+  "afterWaitingEvents" | "clientEviction" | "clock" | "config"
+>;
+
 /** With no more runs of commands for one node, sending one run after another is as quick. */
 const SEQUENTIAL_RUNS_MAX = 3;
-/** A part looks at so many of its node's shares for one with its persona. */
+/** A part looks at so many of its node's shares for one with its identity. */
 const OPEN_SHARES_MAX = 4;
 
-/** See the top of the file. */
+/** Collects the scatters of a round, locks their slots if need be, and sends them as shares. */
 export class Dispatcher {
-  readonly #server: Server;
+  readonly #server: DispatcherHost;
   readonly #coordinator: Coordinator;
   readonly #sessions: Sessions;
   readonly #batcher: Batcher<Scatter>;
@@ -35,7 +41,11 @@ export class Dispatcher {
   #isDue = false;
   readonly #gathering: Gathering;
 
-  constructor(server: Server, coordinator: Coordinator, sessions: Sessions) {
+  constructor(
+    server: DispatcherHost,
+    coordinator: Coordinator,
+    sessions: Sessions,
+  ) {
     this.#server = server;
     this.#coordinator = coordinator;
     this.#sessions = sessions;
@@ -48,7 +58,7 @@ export class Dispatcher {
       kind: "hold",
       monotonicMs: () => server.clock.monotonicMs(),
       gathering: new Gathering(coordinator.gatheringParts, "locks"),
-      patienceMs: () => coordinator.patienceMs,
+      batchTimeoutMs: () => coordinator.batchTimeoutMs,
       // This node's own shares run in microtasks, and their locks would be in the way.
       later: (callback) => server.afterWaitingEvents(callback),
       together: (scatters, job) => this.#lock(scatters, job),
@@ -57,11 +67,11 @@ export class Dispatcher {
   }
 
   /** The scatter's owner hears nothing within this call. */
-  start(scatter: Scatter, pace: Pace): void {
+  start(scatter: Scatter, timing: ClientTiming): void {
     const { runCount } = scatter;
     if (runCount === 1 || optionsOf(this.#server).clusterForwardParallel) {
       this.#due.push(scatter);
-      this.#gathering.arrive(pace);
+      this.#gathering.arrive(timing);
       if (!this.#isDue) defer(this.#sendDue);
       this.#isDue = true;
       return;
@@ -72,7 +82,7 @@ export class Dispatcher {
       return;
     }
     this.#batcher.add(scatter);
-    this.#batcher.gathering.arrive(pace);
+    this.#batcher.gathering.arrive(timing);
   }
 
   close(): void {
@@ -144,12 +154,12 @@ export class Dispatcher {
 
 /** Adds a part to one of its node's shares; false if none can take it. */
 function join(shares: readonly Share[], part: Part): boolean {
-  const persona = part.owner.persona();
+  const identity = part.owner.identity();
   const first = Math.max(0, shares.length - OPEN_SHARES_MAX);
   for (let at = shares.length - 1; at >= first; at--) {
     const share = shares[at];
     const fits = share.byteCount + part.byteCount <= FLOW_PIECE_BYTES;
-    if (!fits || share.persona !== persona) continue;
+    if (!fits || share.identity !== identity) continue;
     share.add(part);
     return true;
   }

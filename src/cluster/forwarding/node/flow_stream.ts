@@ -8,7 +8,7 @@ import type { Flow, FlowEvents } from "../../bus/flow.ts";
 
 const NOTHING = new Uint8Array(0);
 
-/** See the top of the file. */
+/** The socket of a proxy client. */
 export class FlowStream implements Stream, FlowEvents {
   readonly descriptor = -1;
   readonly remoteAddress: string;

@@ -11,8 +11,8 @@ import {
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { type CodeCatalog, fanOut } from "../fan_out.ts";
-import { ErrandLost, type ErrandParts, Errands } from "../errands.ts";
-import type { Order } from "../pipeline.ts";
+import { Subrequests, type Upstream } from "../subrequests.ts";
+import type { ForwardedRequest } from "../pipeline.ts";
 import {
   type FanOutPlan,
   type Plan,
@@ -20,7 +20,7 @@ import {
   SPANNING,
   TransactionPlan,
 } from "../plan.ts";
-import type { Persona } from "../session.ts";
+import type { ClientIdentity } from "../session.ts";
 import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -41,11 +41,11 @@ import {
   frameBytes,
   FrameRequest,
 } from "./frame_request.ts";
-import { Personas, PersonaWriter } from "./personas.ts";
+import { Identities, IdentityWriter } from "./identities.ts";
 import { hasOneKey, isRepeatable, readAhead } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
-import { type AfterFlush, Spanning } from "./spanning.ts";
+import { type AfterFlush, lose, Spanning } from "./spanning.ts";
 import {
   dropTransaction,
   isExecElsewhere,
@@ -81,7 +81,7 @@ export class Forwarding implements Hold {
   readonly #catalog: CodeCatalog;
   readonly #dispatcher: Dispatcher;
   #map: ClusterMap | undefined = undefined;
-  readonly #personas = new Personas();
+  readonly #identities = new Identities();
   /** The verdict on a command that other nodes run. */
   readonly #elsewhere: Hold = {
     divert: (client, entry) => {
@@ -150,7 +150,7 @@ export class Forwarding implements Hold {
   /** Holds back further commands for other nodes before a shutdown, or lets them go on. */
   drain(isDraining: boolean): void {
     this.#isDraining = isDraining;
-    if (!isDraining) { for (const state of this.#clients) state.goOn(); }
+    if (!isDraining) { for (const state of this.#clients) state.resume(); }
   }
 
   close(): void {
@@ -200,7 +200,7 @@ export class Forwarding implements Hold {
   #verdict(client: Client, entry: CommandEntry): Verdict {
     if (this.#isPlainlyElsewhere(client, entry)) return this.#elsewhere;
     const refusal = this.#routing.refusal(client, entry);
-    if (isLeft(client) || this.#routing.formatError) return refusal;
+    if (isNeverForwarded(client) || this.#routing.formatError) return refusal;
     const map = this.#map!;
     if (refusal?.startsWith(DOWN)) return refusal;
     if (client.isDirect) return this.#directVerdict(client, entry, refusal);
@@ -280,7 +280,8 @@ export class Forwarding implements Hold {
   #isPlainlyElsewhere(client: Client, entry: CommandEntry): boolean {
     const { forwarding: policy, watch } = entry.traits;
     const isPlain = !client.inMulti && !client.isDirect &&
-      !isLeft(client) && watch === undefined && policy?.kind !== "here";
+      !isNeverForwarded(client) && watch === undefined &&
+      policy?.kind !== "here";
     if (!isPlain) return false;
     const slot = this.#routing.farSlot(client, entry);
     if (slot >= 0) {
@@ -312,7 +313,7 @@ export class Forwarding implements Hold {
     }
     const state = new ClientCommands(
       this.#server,
-      this.#errandParts(client),
+      this.#upstreamOf(client),
       client,
     );
     client.forwarded = state;
@@ -321,10 +322,10 @@ export class Forwarding implements Hold {
   }
 
   /** Tells who a client is, whenever that is asked. */
-  #personaOf(client: Client): () => Persona {
+  #identityOf(client: Client): () => ClientIdentity {
     const { access } = this.#server;
     const version = () => access.version;
-    const writer = new PersonaWriter(client, version, this.#personas);
+    const writer = new IdentityWriter(client, version, this.#identities);
     return () => writer.get();
   }
 
@@ -403,7 +404,7 @@ export class Forwarding implements Hold {
       this.#fanOut(state, entry, this.#plan as FanOutPlan);
     } else if (entry.traits.watch !== "begins") {
       this.#spanning.command(state, entry, true, slots);
-    } else this.#spanning.watch(state, entry, this.#errandParts(client));
+    } else this.#spanning.watch(state, entry, this.#upstreamOf(client));
     return true;
   }
 
@@ -427,7 +428,7 @@ export class Forwarding implements Hold {
     executor.noteForwarded(client, entry);
     const scatter = state.newScatter(bytes, length, slot, isRepeatable(entry));
     if (lane.left > 0) readAhead(this.#server, client, scatter, this.#map!);
-    this.#dispatcher.start(scatter, state.pace);
+    this.#dispatcher.start(scatter, state.timing);
   }
 
   #exec(state: ClientCommands, entry: CommandEntry): boolean {
@@ -474,7 +475,7 @@ export class Forwarding implements Hold {
       executor.rejections.reject(client, entry, OUT_OF_MEMORY);
       return;
     }
-    const isHeard = executor.noteForwarded(client, entry);
+    const wantsReply = executor.noteForwarded(client, entry);
     const mayWait = (entry.flagBits & BLOCKING) !== 0;
     if (mayWait) state.beginWait(true);
     // The script may come back to run here, or be named by its digest for another shard.
@@ -500,14 +501,17 @@ export class Forwarding implements Hold {
       others,
       replyCount: 1,
       isRepeatable: isRepeatable(entry) && !mayWait,
-      taker: state.taker(isHeard, onReply),
+      sink: state.sink(wantsReply, onReply),
       whenApart: this.#whenApart(state, entry),
       ...entry.traits.watch === "begins" && { watch: "begins" },
     });
   }
 
   /** The way for a command that one shard turns out to be unable to run, if there is one. */
-  #whenApart(state: ClientCommands, entry: CommandEntry): Order["whenApart"] {
+  #whenApart(
+    state: ClientCommands,
+    entry: CommandEntry,
+  ): ForwardedRequest["whenApart"] {
     const { firstKey, lastKey, flagBits, traits } = entry;
     if (firstKey === lastKey && (flagBits & MOVABLE) === 0) return undefined;
     if (traits.watch === "begins" || traits.transfersKeys) return undefined;
@@ -523,38 +527,38 @@ export class Forwarding implements Hold {
   #sendScript(
     { client }: ClientCommands,
     bytes: Uint8Array,
-    target: Order["target"],
+    target: ForwardedRequest["target"],
   ): void {
     const { core } = this.#server;
     const digest = bulkOf(elementsOf(bytes)![1])!;
     const script = this.#server.get(Scripting).find(core.putBytes(digest));
     if (script === undefined) return;
-    this.errandsOf(client, true)
+    this.subrequestsOf(client, true)
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
   }
 
   /** Users may have changed while their commands wait at other nodes. */
-  renewPersonas(): void {
+  renewIdentities(): void {
     for (const { client, pipeline, scatter } of this.#clients) {
       // The client of a deleted user has the default user until it is closed.
       if (!client.isAuthenticated) continue;
-      pipeline.renewPersona();
-      scatter?.renewPersona();
+      pipeline.renewIdentity();
+      scatter?.renewIdentity();
     }
   }
 
   /** A way to run commands at other nodes as a client. */
-  errandsOf(client: Client, isRepeatable: boolean): Errands {
+  subrequestsOf(client: Client, isRepeatable: boolean): Subrequests {
     const { copyBudget } = this.#transactions;
-    return new Errands(this.#errandParts(client), isRepeatable, copyBudget);
+    return new Subrequests(this.#upstreamOf(client), isRepeatable, copyBudget);
   }
 
-  #errandParts(client: Client): ErrandParts {
+  #upstreamOf(client: Client): Upstream {
     return {
       clock: this.#server.clock,
       sessions: this.#sessions,
       map: this.#nodeMap,
-      persona: this.#personaOf(client),
+      identity: this.#identityOf(client),
     };
   }
 
@@ -567,23 +571,23 @@ export class Forwarding implements Hold {
       executor.rejections.reject(client, entry, OUT_OF_MEMORY);
       return;
     }
-    const isHeard = executor.noteForwarded(client, entry);
+    const wantsReply = executor.noteForwarded(client, entry);
     const invalidate = trackerOf(this.#server, client, entry);
     state.beginWait(false);
-    const errands = state.errands = this.errandsOf(client, isRepeatable(entry));
-    fanOut(found, command, this.map, errands, random, this.#catalog).then(
+    const subrequests = state.subrequests = this.subrequestsOf(
+      client,
+      isRepeatable(entry),
+    );
+    fanOut(found, command, this.map, subrequests, random, this.#catalog).then(
       (reply) => {
-        state.errands = undefined;
+        state.subrequests = undefined;
         if (client.isClosed) return;
-        if (isHeard) state.write(reply, true);
+        if (wantsReply) state.write(reply, true);
         invalidate?.();
         client.port.flush();
         state.endWait();
       },
-      (error) => {
-        if (!(error instanceof ErrandLost)) throw error;
-        client.port.close();
-      },
+      (error) => lose(client, error),
     );
   }
 
@@ -594,7 +598,7 @@ export class Forwarding implements Hold {
     const state = client.forwarded as ClientCommands;
     state.hold();
     // They may have come meanwhile.
-    if (!this.#isDraining) state.goOn();
+    if (!this.#isDraining) state.resume();
   }
 
   /** The client has disconnected. */
@@ -609,7 +613,7 @@ export class Forwarding implements Hold {
 const NONE: readonly number[] = [];
 
 /** Whether a client's commands are never sent on: other nodes find their way themselves. */
-function isLeft(
+function isNeverForwarded(
   { isListeningOnly, isMaster, isMonitor, isReplica, origin }: Client,
 ): boolean {
   return origin !== undefined || isReplica || isMaster || isMonitor ||

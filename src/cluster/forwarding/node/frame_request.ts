@@ -5,7 +5,6 @@ import {
   copyBytes,
   pooledBytes,
 } from "../../../base/byte_pool.ts";
-import { toBytes } from "../../../base/byte_string.ts";
 import type { Request } from "../plan.ts";
 import {
   ARRAY,
@@ -21,7 +20,7 @@ import { getKeys } from "../../../framework/key_positions.ts";
 import { type Core, PACKED_HEADER_BYTES } from "../../../core/mod.ts";
 import type { Traits } from "../../../framework/traits.ts";
 
-/** See the top of the file. Valid as long as the frame is. */
+/** The command in the core's current frame. Valid as long as the frame is. */
 export class FrameRequest implements Request {
   readonly name: string;
   readonly traits: Traits;
@@ -158,9 +157,4 @@ function orUndefined<Result>(make: () => Result): Result | undefined {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
-}
-
-/** A command without arguments as RESP. */
-export function wordBytes(word: string): Uint8Array {
-  return toBytes(`*1\r\n$${word.length}\r\n${word}\r\n`);
 }

@@ -15,7 +15,7 @@ import type { Server } from "../../../server/server.ts";
  * must travel on the same link as the request to track its keys.
  */
 export function trackerOf(
-  { core, tracking }: Server,
+  { core, tracking }: Pick<Server, "core" | "tracking">,
   client: Client,
   entry: CommandEntry,
 ): (() => void) | undefined {

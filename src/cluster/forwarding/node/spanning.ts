@@ -24,7 +24,7 @@ import {
   NO_ARGUMENT_ROOM,
   SHORT_ARGUMENTS_BYTES,
 } from "../copy_budget.ts";
-import { ErrandLost, type ErrandParts } from "../errands.ts";
+import type { Upstream } from "../subrequests.ts";
 import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import {
@@ -36,6 +36,19 @@ import { trackerOf } from "./remote_reads.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Queued } from "../../transactions/node/batches.ts";
 
+/** The parts of the server that copying commands and replies needs. */
+type SpanningHost = Pick<
+  Server,
+  | "admission"
+  | "clock"
+  | "core"
+  | "executor"
+  | "heapRoom"
+  | "keyspace"
+  | "tracking"
+  | "watches"
+>;
+
 /** Bytes of the JavaScript heap for an argument, besides three copies of its own. */
 const ARGUMENT_BYTES = 200;
 
@@ -44,13 +57,13 @@ export type AfterFlush = () => Promise<void> | undefined;
 
 /** Copies commands out of the core as statements, and parks their client until the reply. */
 export class Spanning {
-  readonly #server: Server;
+  readonly #server: SpanningHost;
   readonly #transactions: ClientTransactions;
   readonly #budget: CopyBudget;
   readonly #afterFlush: AfterFlush;
 
   constructor(
-    server: Server,
+    server: SpanningHost,
     transactions: ClientTransactions,
     budget: CopyBudget,
     afterFlush: AfterFlush,
@@ -89,13 +102,13 @@ export class Spanning {
     slots?: readonly number[],
   ): void {
     const running = this.#start(state, entry, slots);
-    if (!state.hasPipelined) running.member?.gathering.arrive(state.pace);
+    if (!state.hasPipelined) running.member?.gathering.arrive(state.timing);
     if (isPipelined && (running.member !== undefined || state.hasPipelined)) {
       const { client } = state;
-      const isHeard = this.#server.executor.noteForwarded(client, entry);
+      const wantsReply = this.#server.executor.noteForwarded(client, entry);
       const take = state.addPipelined(running);
       running.reply.then(
-        (reply) => take(isHeard ? reply : ""),
+        (reply) => take(wantsReply ? reply : ""),
         (error) => lose(client, error),
       );
     } else this.#reply(state, entry, running);
@@ -157,7 +170,7 @@ export class Spanning {
       const watched = this.#watchedBy(state);
       const running = this.#transactions.exec(client, queue, watched, end);
       this.#budget.holdArguments(client.multiBytes, running.reply);
-      running.member?.gathering.arrive(state.pace);
+      running.member?.gathering.arrive(state.timing);
       return this.#reply(state, entry, running);
     }
     this.#reply(state, entry, failed(execAbort(queue)));
@@ -165,7 +178,7 @@ export class Spanning {
   }
 
   /** Has the keys of the WATCH in the current frame watched in their shards. */
-  watch(state: ClientCommands, entry: CommandEntry, parts: ErrandParts): void {
+  watch(state: ClientCommands, entry: CommandEntry, parts: Upstream): void {
     const { core } = this.#server;
     const keys = frameTexts(core).slice(1)
       .map((name) => ({ name, slot: core.slotOf(name) }));
@@ -293,15 +306,15 @@ export class Spanning {
   /** Holds the client until the reply is there. Its command is in the current frame. */
   #reply(state: ClientCommands, entry: CommandEntry, running: Running): void {
     const { client } = state;
-    const isHeard = this.#server.executor.noteForwarded(client, entry);
+    const wantsReply = this.#server.executor.noteForwarded(client, entry);
     const afterReply = trackerOf(this.#server, client, entry);
     state.running = running;
     state.beginWait((entry.flagBits & FLAG_BITS.blocking) !== 0);
     running.reply.then((reply) => {
       state.running = undefined;
-      state.pace.answer();
+      state.timing.answer();
       if (client.isClosed) return;
-      if (isHeard) state.writeText(reply);
+      if (wantsReply) state.writeText(reply);
       afterReply?.();
       state.noteReplied();
       client.port.flush();
@@ -339,9 +352,7 @@ function failed(text: string, before?: Running): Running {
 }
 
 /** Closes a client whose command has an unknown outcome. */
-function lose({ port }: Client, error: unknown): void {
-  const isUnknown = error instanceof OutcomeUnknown ||
-    error instanceof ErrandLost;
-  if (!isUnknown) throw error;
+export function lose({ port }: Client, error: unknown): void {
+  if (!(error instanceof OutcomeUnknown)) throw error;
   port.close();
 }

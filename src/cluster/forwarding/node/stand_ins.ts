@@ -5,20 +5,24 @@
  */
 
 import { LOADING } from "../../../framework/errors.ts";
-import { COMMAND_FLOWS, type Persona, type WaitRest } from "../session.ts";
+import {
+  type ClientIdentity,
+  COMMAND_FLOWS,
+  type WaitRest,
+} from "../session.ts";
 import type { Flow, FlowEvents } from "../../bus/flow.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
 import { FlowStream } from "./flow_stream.ts";
 import { frameBytes } from "./frame_request.ts";
-import { authorIdOf, PersonaReader } from "./personas.ts";
+import { authorIdOf, IdentityReader } from "./identities.ts";
 import { forwardedFrom } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
 import type { PipelineHold } from "../../transactions/node/pipeline_holds.ts";
 import { ShareRunner } from "./share_runner.ts";
 
 /** A client of whom nothing has been said yet: it may do nothing. */
-const NOBODY: Persona = ["nobody", "0", "2", "", "", "-@all"];
+const NOBODY: ClientIdentity = ["nobody", "0", "2", "", "", "-@all"];
 
 /**
  * Takes the commands that other nodes send.
@@ -30,7 +34,7 @@ export function receiveStandIns(
   isReady: () => boolean,
   holdOf: (id: string) => PipelineHold | undefined,
 ): void {
-  const reader = new PersonaReader(
+  const reader = new IdentityReader(
     server.access.users.context,
     server.config.values.databases,
   );
@@ -52,7 +56,7 @@ function refuse(flow: Flow, address: string, reason: string): FlowEvents {
 
 function accept(
   server: Server,
-  reader: PersonaReader,
+  reader: IdentityReader,
   holdOf: (id: string) => PipelineHold | undefined,
   flow: Flow,
   address: string,

@@ -4,6 +4,7 @@
  */
 
 import { concatenated, toBytes } from "../../../base/byte_string.ts";
+import { frameOf } from "../../../base/resp/encoder.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -11,7 +12,7 @@ import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
-import { FrameRequest, wordBytes } from "./frame_request.ts";
+import { FrameRequest } from "./frame_request.ts";
 import { QueuedScripts } from "./queued_scripts.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
@@ -25,7 +26,7 @@ const ARRAY = 0x2a;
 const MINUS = 0x2d;
 
 /** In the place of a command for which there is no memory: it makes EXEC fail. */
-const UNKNOWN = wordBytes("OUT-OF-MEMORY");
+const UNKNOWN = frameOf(["OUT-OF-MEMORY"]);
 
 /** Whether another node runs the client's transaction, or remembers its watched keys. */
 function runsElsewhere(
@@ -116,9 +117,9 @@ export function dropTransaction(
   state: ClientCommands,
   entry: CommandEntry,
 ): void {
-  const isHeard = executor.noteForwarded(state.client, entry);
+  const wantsReply = executor.noteForwarded(state.client, entry);
   executor.discardTransaction(state.client);
-  if (isHeard) state.writeUnwatched();
+  if (wantsReply) state.writeUnwatched();
 }
 
 /**
@@ -140,7 +141,7 @@ export function runTransaction(
   // Keys that are watched elsewhere still count there.
   state.transaction = undefined;
   const isRepeatable = (client.queueFlags & CHANGES) === 0;
-  const isHeard = server.executor.noteForwarded(client, entry);
+  const wantsReply = server.executor.noteForwarded(client, entry);
   const commands = queuedCommands(server, client);
   const invalidate = trackerOf(server, client, entry);
   const db = client.queueDb;
@@ -160,10 +161,10 @@ export function runTransaction(
         )
         : instead(queue.map(({ entry }) => entry), bytes),
     onUnwatched: () => {
-      if (isHeard) state.writeUnwatched();
+      if (wantsReply) state.writeUnwatched();
     },
     changesClient: db !== undefined,
-    taker: state.taker(isHeard, ([kind, sign]) => {
+    sink: state.sink(wantsReply, ([kind, sign]) => {
       const isRun = kind === ARRAY && sign !== MINUS;
       if (isRun && db !== undefined) client.db = db;
       invalidate?.();
@@ -177,7 +178,7 @@ export function runTransaction(
 function queuedCommands(server: Server, client: Client): Uint8Array[] {
   const { x } = server.core;
   const scripts = new QueuedScripts(server, client);
-  const commands = [wordBytes("MULTI")];
+  const commands: Uint8Array[] = [frameOf(["MULTI"])];
   const hasFrame = x.framePush() !== 0;
   for (const { entry, frame } of client.queue) {
     const isThere = hasFrame && x.frameLoad(frame) !== 0 &&
@@ -185,6 +186,6 @@ function queuedCommands(server: Server, client: Client): Uint8Array[] {
     commands.push(isThere ? scripts.encode(entry) ?? UNKNOWN : UNKNOWN);
   }
   if (hasFrame) x.framePop();
-  commands.push(wordBytes("EXEC"));
+  commands.push(frameOf(["EXEC"]));
   return commands;
 }

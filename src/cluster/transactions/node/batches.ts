@@ -1,9 +1,9 @@
 /** Gathers clients' cross-shard commands and EXECs into transactions that run many at once. */
 
 import { defer } from "../../../base/defer.ts";
+import type { Clock } from "../../../base/interfaces.ts";
 import type { Client } from "../../../framework/client.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Server } from "../../../server/server.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
 import { OutcomeUnknown, Refusal, TOO_LARGE } from "../errors.ts";
@@ -99,13 +99,13 @@ export class Batches {
   readonly #writes: Batcher<Member>;
 
   constructor(
-    { clock }: Server,
+    clock: Pick<Clock, "monotonicMs">,
     coordinator: Coordinator,
     run: UnitRunner,
   ) {
     const parts = {
       monotonicMs: () => clock.monotonicMs(),
-      patienceMs: () => coordinator.patienceMs,
+      batchTimeoutMs: () => coordinator.batchTimeoutMs,
       later: defer,
       together: (members: Member[], job: Job) => this.#together(members, job),
     };
@@ -149,13 +149,13 @@ export class Batches {
     }
     if (units.length === 0) return [];
     // A second try would end as the first.
-    if (units.length === 1 && job.kind === "run") job.isHasty = false;
+    if (units.length === 1 && job.kind === "run") job.failsFast = false;
     let results: (Replies | "stale")[];
     try {
       results = await this.#run(job, units);
     } catch (error) {
       const isFinal = error instanceof OutcomeUnknown ||
-        !job.isHasty && isFailure(error);
+        !job.failsFast && isFailure(error);
       if (!isFinal) throw error;
       for (const member of members) member.fail(error);
       return [];

@@ -116,7 +116,7 @@ export class ClientTransactions {
         );
       },
     );
-    this.#batches = new Batches(server, coordinator, this.#runUnits);
+    this.#batches = new Batches(server.clock, coordinator, this.#runUnits);
     this.#facts = {
       databases: server.keyspace.databases,
       traitsOf: ({ name }) => detached.entryOf(name)!.traits,
@@ -301,7 +301,7 @@ export class ClientTransactions {
   }
 
   #counted<Value>(value: Value): Value {
-    this.#coordinator.figures.committed++;
+    this.#coordinator.metrics.committed++;
     return value;
   }
 
@@ -310,7 +310,7 @@ export class ClientTransactions {
    * @param protocol that of the client, if the transaction is an EXEC
    */
   #failure(error: unknown, protocol?: number): string {
-    this.#coordinator.figures.failed++;
+    this.#coordinator.metrics.failed++;
     if (error instanceof WatchBroken) {
       return protocol === 3 ? "_\r\n" : "*-1\r\n";
     }

@@ -61,6 +61,21 @@ import { Storage } from "../../../persistence/node/storage.ts";
 import { PipelineHold } from "./pipeline_holds.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
 
+/** The parts of the server that a participant uses. */
+type ParticipantHost = Pick<
+  Server,
+  | "clock"
+  | "config"
+  | "core"
+  | "effects"
+  | "get"
+  | "log"
+  | "pause"
+  | "settleChanges"
+  | "state"
+  | "tracking"
+>;
+
 /** A transaction's part in this shard. */
 export class Branch implements Workspace {
   readonly locks: HeldLocks;
@@ -118,7 +133,7 @@ export interface ResultRoom {
 
 /** Serves the requests of coordinators, and keeps a branch for each transaction in this shard. */
 export class Participant {
-  readonly #server: Server;
+  readonly #server: ParticipantHost;
   readonly #routing: Routing;
   readonly #guard: SlotGuard;
   readonly #locks: LockTable;
@@ -138,7 +153,7 @@ export class Participant {
 
   /** @param onChange is called when there is work for `sweep`, or a slot may have become free */
   constructor(
-    server: Server,
+    server: ParticipantHost,
     routing: Routing,
     guard: SlotGuard,
     checks: SlotChecks,

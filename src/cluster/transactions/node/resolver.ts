@@ -13,7 +13,7 @@ import { Storage } from "../../../persistence/node/storage.ts";
 import { whenRecorded } from "./session.ts";
 
 /** A coordinator has this long to complete a decision, and a question to be answered. */
-const PATIENCE_MS = 1000;
+const INTERVAL_MS = 1000;
 
 /** Asks for outcomes and repeats decisions, at intervals, until they are applied. */
 export class Resolver {
@@ -43,14 +43,14 @@ export class Resolver {
     if (!this.#participant.isServing(true)) return;
     const isDue = (id: string, firstMs: number): boolean => {
       const atMs = before.get(id) ?? firstMs;
-      dueMs.set(id, atMs <= nowMs ? nowMs + PATIENCE_MS : atMs);
+      dueMs.set(id, atMs <= nowMs ? nowMs + INTERVAL_MS : atMs);
       return atMs <= nowMs;
     };
     for (const { id, state } of this.#participant.branches.values()) {
       if (state === "in doubt" && isDue(id, nowMs)) this.#askOutcome(id);
     }
     for (const record of ledger.decided.values()) {
-      if (isDue(record.id, nowMs + PATIENCE_MS)) this.#repeat(record);
+      if (isDue(record.id, nowMs + INTERVAL_MS)) this.#repeat(record);
     }
   }
 

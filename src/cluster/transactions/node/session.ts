@@ -12,6 +12,12 @@ import { optionsOf } from "../../options.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
 import { SHORT_BYTES_MAX } from "../wire.ts";
 
+/** The parts of the server that a session uses. */
+type SessionHost = Pick<
+  Server,
+  "blocking" | "config" | "core" | "get" | "replyGate"
+>;
+
 /** One key of a client that is blocked on another node. */
 interface WatchedKey extends KeyWatcher {
   readonly key: string;
@@ -28,7 +34,7 @@ export interface SessionOwner {
 
 /** Calls back when a restart would find the records that the ledger has now (T11). */
 export function whenRecorded(
-  server: Server,
+  server: Pick<Server, "config" | "get">,
   demand: DiskDemand,
   callback: () => void,
 ): void {
@@ -45,12 +51,12 @@ export class Session {
   isEnded = false;
   /** The long replies that have not left yet. */
   unsentBytes = 0;
-  readonly #server: Server;
+  readonly #server: SessionHost;
   readonly #owner: SessionOwner;
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
 
-  constructor(server: Server, owner: SessionOwner, node: string) {
+  constructor(server: SessionHost, owner: SessionOwner, node: string) {
     this.node = node;
     this.#server = server;
     this.#owner = owner;

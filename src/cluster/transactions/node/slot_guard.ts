@@ -14,6 +14,12 @@ import type { Server } from "../../../server/server.ts";
 import type { Hold } from "../../../server/execution/admission_rule.ts";
 import { Reservations } from "./reservations.ts";
 
+/** The parts of the server that the guard uses. */
+type GuardHost = Pick<
+  Server,
+  "blocking" | "clock" | "core" | "keyspace" | "turns" | "whenSettled"
+>;
+
 const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
 /** The methods of `Routing` that the guard calls. That class imports this one. */
@@ -31,7 +37,7 @@ export class SlotGuard implements Hold {
   readonly countsTowardsTimeout = true;
   readonly locks: LockTable;
   readonly reservations: Reservations;
-  readonly #server: Server;
+  readonly #server: GuardHost;
   readonly #routing: GuardedRouting;
   readonly #isInDoubt: () => boolean;
   readonly #behindReservations = new WaitQueue("lock");
@@ -44,7 +50,7 @@ export class SlotGuard implements Hold {
    * @param onChange is called when locks have been released, or a slot reserved
    */
   constructor(
-    server: Server,
+    server: GuardHost,
     routing: GuardedRouting,
     isInDoubt: () => boolean,
     onChange: () => void,

@@ -290,7 +290,7 @@ export class Transactions {
 
   /** The lines for `INFO cluster`. */
   infoLines(): string[] {
-    const { committed, failed, retried } = this.coordinator.figures;
+    const { committed, failed, retried } = this.coordinator.metrics;
     const { prepared, decided } = this.#server.get(Storage).ledger;
     return [
       `cluster_transactions_committed:${committed}`,

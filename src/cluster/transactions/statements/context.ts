@@ -77,7 +77,7 @@ export function outcomeOf(
     : { reply, wait: { ...wait, statement } };
 }
 
-/** See the top of the file. */
+/** Locks and locates the keys of statements, and makes pieces for their shards. */
 export class Context {
   readonly transaction: Transaction;
   readonly facts: CommandFacts;

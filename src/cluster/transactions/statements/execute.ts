@@ -4,7 +4,7 @@ import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import type { Random } from "../../../base/interfaces.ts";
 import { fanOut } from "../../forwarding/fan_out.ts";
 import type { FanOutPlan } from "../../forwarding/plan.ts";
-import type { Errands } from "../../forwarding/errands.ts";
+import type { Subrequests } from "../../forwarding/subrequests.ts";
 import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
 import { plain } from "../packed_statement.ts";
@@ -46,16 +46,16 @@ const STRATEGIES: Readonly<Record<SpanningStrategy, Strategy>> = {
 /** Statements that share a round, since none needs another's reply. */
 class Batch {
   readonly #pieces: Piece[] = [];
-  readonly #takers:
+  readonly #callbacks:
     ((results: readonly Result[], outcomes: Outcome[]) => void)[] = [];
 
   get isEmpty(): boolean {
-    return this.#takers.length === 0;
+    return this.#callbacks.length === 0;
   }
 
   addWhole(statement: Statement, piece: Piece): void {
     const at = this.#pieces.push(piece) - 1;
-    this.#takers.push((results, outcomes) =>
+    this.#callbacks.push((results, outcomes) =>
       outcomes.push(outcomeOf(statement, results[at]))
     );
   }
@@ -63,7 +63,7 @@ class Batch {
   addSplit({ pieces, join }: Split): void {
     const start = this.#pieces.length;
     for (const piece of pieces) this.#pieces.push(piece);
-    this.#takers.push((results, outcomes) => {
+    this.#callbacks.push((results, outcomes) => {
       const replies = pieces.map((_, at) => results[start + at].reply);
       for (const reply of join(replies)) outcomes.push({ reply });
     });
@@ -76,7 +76,7 @@ class Batch {
     isLast = false,
   ): Promise<void> {
     const results = await transaction.run(this.#pieces.splice(0), isLast);
-    for (const take of this.#takers.splice(0)) take(results, outcomes);
+    for (const take of this.#callbacks.splice(0)) take(results, outcomes);
   }
 }
 
@@ -197,7 +197,7 @@ async function runEverywhere(
   await transaction.lockWhole(context.modeOf(statement));
   // The transaction has one round at a time.
   let turn: Promise<unknown> = Promise.resolve();
-  const run: Errands["run"] = (slot, words) => {
+  const run: Subrequests["run"] = (slot, words) => {
     const args = words.map((word) =>
       typeof word === "string" ? word : fromBytes(word)
     );

@@ -20,20 +20,20 @@ const EVALUATED = DISCARD | QUIET;
 const PLACEHOLDER = "\0aikv:placeholder\0";
 
 /** An arbitrary time, some hundred thousand years from now. */
-const FIRST_STAND_IN_MS = 0x1a_1c5d_93e7_0000;
+const FIRST_PLACEHOLDER_MS = 0x1a_1c5d_93e7_0000;
 
 /**
  * Replaces the deadlines of copies with distant ones, and back. A key's own shard decides
  * whether it has expired, and the clock of the evaluating shard may be ahead of that one.
  */
-class StandInDeadlines {
+class PlaceholderDeadlines {
   readonly #originals: string[] = [];
 
   readonly replace = (whenMs: string): string =>
-    String(FIRST_STAND_IN_MS + this.#originals.push(whenMs) - 1);
+    String(FIRST_PLACEHOLDER_MS + this.#originals.push(whenMs) - 1);
 
   readonly original = (whenMs: string): string =>
-    this.#originals[Number(whenMs) - FIRST_STAND_IN_MS] ?? whenMs;
+    this.#originals[Number(whenMs) - FIRST_PLACEHOLDER_MS] ?? whenMs;
 }
 
 /** A key, with what the command does to it under all its names. */
@@ -93,7 +93,7 @@ function homeOf(context: Context, operands: readonly Operand[]): number {
   return home;
 }
 
-/** See the top of the file. */
+/** Copies the other shards' keys to one shard, evaluates the statement there, and stores what it wrote. */
 export async function gather(
   context: Context,
   statement: Statement,
@@ -138,7 +138,7 @@ export async function gather(
   });
   const evaluate = (key: Key, args: readonly string[]): Piece =>
     atHome(derived({ db: key.db, flags: statement.flags }, args, EVALUATED));
-  const deadlines = new StandInDeadlines();
+  const deadlines = new PlaceholderDeadlines();
   const before = [
     ...copied.map(({ key }, at) =>
       evaluate(

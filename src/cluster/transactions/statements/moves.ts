@@ -183,7 +183,7 @@ export async function moveInSortedSets(
   return evaluation.outcome;
 }
 
-/** The commands that give the stand-in destination the named members of the real one. */
+/** The commands that give the temporary destination the named members of the real one. */
 async function seedOf(
   context: Context,
   statement: Statement,

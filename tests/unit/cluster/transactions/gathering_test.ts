@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { BatchMode } from "../../../../src/cluster/transactions/batch_mode.ts";
 import { Contention } from "../../../../src/cluster/transactions/contention.ts";
 import {
+  ClientTiming,
   Gathering,
-  Pace,
 } from "../../../../src/cluster/transactions/gathering.ts";
 
 const SERVICE_MS = 0.3;
@@ -32,7 +32,7 @@ function run(count, thinkMs) {
   );
   const clients = Array.from(
     { length: count },
-    (_, at) => ({ at, pace: new Pace(), arrivedMs: 0, waits: [] }),
+    (_, at) => ({ at, timing: new ClientTiming(), arrivedMs: 0, waits: [] }),
   );
   const [due, sizes] = [[], []];
   const send = gathering.onDue = () => {
@@ -41,7 +41,7 @@ function run(count, thinkMs) {
     for (const client of due.splice(0)) {
       client.waits.push(nowMs - client.arrivedMs);
       after(() => {
-        client.pace.answer();
+        client.timing.answer();
         after(() => arrive(client), thinkMs(client.at, client.waits.length));
       }, SERVICE_MS);
     }
@@ -49,7 +49,7 @@ function run(count, thinkMs) {
   const arrive = (client) => {
     client.arrivedMs = nowMs;
     due.push(client);
-    gathering.arrive(client.pace);
+    gathering.arrive(client.timing);
     send();
   };
   for (const client of clients) after(() => arrive(client), client.at / count);

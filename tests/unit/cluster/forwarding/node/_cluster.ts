@@ -27,7 +27,7 @@ export async function pipeline(
   return replies;
 }
 
-/** See the top of the file. */
+/** The servers, and the owner of each slot as the test has arranged it. */
 export class ForwardingCluster {
   readonly servers: readonly SimulatedServer[];
   readonly ids: readonly string[];

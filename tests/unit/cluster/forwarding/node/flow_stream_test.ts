@@ -1,4 +1,4 @@
-/** The promise-based calls of a stand-in's stream. */
+/** The promise-based calls of a proxy client's stream. */
 
 import { strict as assert } from "node:assert";
 import { FlowStream } from "../../../../../src/cluster/forwarding/node/flow_stream.ts";

@@ -1,7 +1,7 @@
 /**
- * Clients as other nodes are told of them: everything that a command may depend on.
- * Commands were checked where the client is; its rights go with them for what a
- * script does, and for keys that only the data tell.
+ * The state of a client that goes with its forwarded commands: user, database, protocol and name.
+ * Commands are checked on the client's node. Its permissions go along for what a script does, and
+ * for keys that only the data reveal.
  */
 
 import {
@@ -10,38 +10,38 @@ import {
   type UserContext,
   userWithRights,
 } from "../../../acl/mod.ts";
-import type { Persona } from "../session.ts";
+import type { ClientIdentity } from "../session.ts";
 import type { Client } from "../../../framework/client.ts";
 
 const NO_TOUCH = "T";
 
-/** Personas that are remembered, of all clients. */
-const PERSONAS_MAX = 1000;
+/** Identities that are remembered, of all clients. */
+const IDENTITIES_MAX = 1000;
 
 /**
- * Personas by what they say. Clients of whom the same is to be told have the same one,
+ * Identities by what they say. Clients of whom the same is to be told have the same one,
  * so that a session need not be told when it goes from one of them to the other.
  */
-export class Personas {
-  readonly #known = new Map<string, Persona>();
+export class Identities {
+  readonly #known = new Map<string, ClientIdentity>();
 
-  /** The one persona with these words. */
-  unify(persona: Persona): Persona {
-    const key = persona.join("\n");
+  /** The one identity with these words. */
+  unify(identity: ClientIdentity): ClientIdentity {
+    const key = identity.join("\n");
     const known = this.#known.get(key);
     if (known !== undefined) return known;
-    if (this.#known.size >= PERSONAS_MAX) this.#known.clear();
-    this.#known.set(key, persona);
-    return persona;
+    if (this.#known.size >= IDENTITIES_MAX) this.#known.clear();
+    this.#known.set(key, identity);
+    return identity;
   }
 }
 
-/** Makes the persona of one client, anew only when something has changed. */
-export class PersonaWriter {
+/** Makes the identity of one client, anew only when something has changed. */
+export class IdentityWriter {
   readonly #client: Client;
   readonly #version: () => number;
-  readonly #personas: Personas;
-  #persona: Persona = [];
+  readonly #identities: Identities;
+  #identity: ClientIdentity = [];
   #user: User | undefined = undefined;
   #versionSeen = -1;
   #db = 0;
@@ -51,20 +51,20 @@ export class PersonaWriter {
   #isNoLoop = false;
 
   /** @param version another number whenever users may have other rights */
-  constructor(client: Client, version: () => number, personas: Personas) {
+  constructor(client: Client, version: () => number, identities: Identities) {
     this.#client = client;
     this.#version = version;
-    this.#personas = personas;
+    this.#identities = identities;
   }
 
-  get(): Persona {
+  get(): ClientIdentity {
     const { user, db, protocol, name, isNoTouch } = this.#client;
     const isNoLoop = this.#client.tracking?.isNoLoop === true;
     const version = this.#version();
     const isSame = user === this.#user && version === this.#versionSeen &&
       db === this.#db && protocol === this.#protocol && name === this.#name &&
       isNoTouch === this.#isNoTouch && isNoLoop === this.#isNoLoop;
-    if (isSame) return this.#persona;
+    if (isSame) return this.#identity;
     this.#user = user;
     this.#versionSeen = version;
     this.#db = db;
@@ -72,7 +72,7 @@ export class PersonaWriter {
     this.#name = name;
     this.#isNoTouch = isNoTouch;
     this.#isNoLoop = isNoLoop;
-    return this.#persona = this.#personas.unify([
+    return this.#identity = this.#identities.unify([
       ...[user.name, String(db), String(protocol), name],
       ...[isNoTouch ? NO_TOUCH : "", rightsOf(user)],
       ...isNoLoop ? [String(this.#client.id)] : [],
@@ -81,7 +81,9 @@ export class PersonaWriter {
 }
 
 /** The ID of a client that must not be told of its own writes; undefined for others. */
-export function authorIdOf([, , , , , , id]: Persona): number | undefined {
+export function authorIdOf(
+  [, , , , , , id]: ClientIdentity,
+): number | undefined {
   return id === undefined ? undefined : Number(id);
 }
 
@@ -89,7 +91,7 @@ export function authorIdOf([, , , , , , id]: Persona): number | undefined {
 const USERS_MAX = 1000;
 
 /** Makes clients those of whom other nodes tell. */
-export class PersonaReader {
+export class IdentityReader {
   readonly #context: UserContext;
   readonly #databases: number;
   readonly #users = new Map<string, User>();
@@ -100,8 +102,8 @@ export class PersonaReader {
   }
 
   /** Has a client be another. False if it cannot be that: there is no such database, for one. */
-  apply(client: Client, persona: Persona): boolean {
-    const [user, db, protocol, name, flags, rights] = persona;
+  apply(client: Client, identity: ClientIdentity): boolean {
+    const [user, db, protocol, name, flags, rights] = identity;
     const isPossible = rights !== undefined && /^\d+$/.test(db) &&
       Number(db) < this.#databases;
     if (!isPossible) return false;

@@ -6,32 +6,32 @@
 import { concatenated } from "../../base/byte_string.ts";
 import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
+import { OutcomeUnknown } from "../transactions/errors.ts";
 import { errorReply } from "./joined_replies.ts";
-import { type Order, Pipeline, type PipelineParts } from "./pipeline.ts";
+import {
+  type ForwardedRequest,
+  Pipeline,
+  type PipelineParts,
+} from "./pipeline.ts";
 import { type CopyBudget, NO_ROOM, ReplyClaim } from "./copy_budget.ts";
 
-/** Dependencies of errands: those of pipelines, but for what they tell. */
-export type ErrandParts = Omit<
+/** The way of one client's commands to other nodes: a pipeline's dependencies without its callbacks. */
+export type Upstream = Omit<
   PipelineParts,
   "whenRoom" | "onIdle" | "onLost"
 >;
 
-/** Nobody knows what has become of a command that may have changed something. */
-export class ErrandLost extends Error {
-  override readonly name = "ErrandLost";
-}
-
 const TOO_LONG = "ERR The replies of the shards are too large to merge";
 
-/** See the top of the file. */
-export class Errands {
-  readonly #parts: ErrandParts;
+/** Runs commands at other nodes for one client, and buffers each reply. */
+export class Subrequests {
+  readonly #parts: Upstream;
   readonly #isRepeatable: boolean;
   readonly #pipelines = new Set<Pipeline>();
   readonly #claim: ReplyClaim;
   #gatheredBytes = 0;
 
-  constructor(parts: ErrandParts, isRepeatable: boolean, room: CopyBudget) {
+  constructor(parts: Upstream, isRepeatable: boolean, room: CopyBudget) {
     this.#claim = new ReplyClaim(room);
     this.#parts = parts;
     this.#isRepeatable = isRepeatable;
@@ -39,10 +39,10 @@ export class Errands {
 
   /**
    * Runs a command at a node, or where a slot is. Resolves to its reply, which is an
-   * error if nobody has run it. Rejects with {@linkcode ErrandLost}.
+   * error if nobody has run it. Rejects with {@linkcode OutcomeUnknown}.
    */
   run(
-    target: Order["target"],
+    target: ForwardedRequest["target"],
     command: readonly Part[],
   ): Promise<Uint8Array> {
     return new Promise((resolve, reject) => {
@@ -57,7 +57,7 @@ export class Errands {
         onIdle: () => {},
         onLost: () => {
           this.#remove(pipeline);
-          reject(new ErrandLost());
+          reject(new OutcomeUnknown());
         },
       });
       this.#pipelines.add(pipeline);
@@ -66,7 +66,7 @@ export class Errands {
         target,
         replyCount: 1,
         isRepeatable: this.#isRepeatable,
-        taker: {
+        sink: {
           take: (bytes, isComplete) => {
             this.#gatheredBytes += bytes.length;
             const isTooLong = this.#gatheredBytes > GATHERED_BYTES_MAX;
