@@ -26,14 +26,8 @@ export const BLOCKED =
 
 /** Nothing has changed, and another attempt may succeed. The message is an error text. */
 export class Retry {
-  readonly message: string;
-  /** It met another transaction's lock, so there is no reason to wait before the next. */
-  readonly isConflict: boolean;
-
-  constructor(message: string, isConflict = false) {
-    this.message = message;
-    this.isConflict = isConflict;
-  }
+  /** @param isConflict it met another transaction's lock, so the next attempt need not wait */
+  constructor(readonly message: string, readonly isConflict: boolean = false) {}
 }
 
 /** Nothing has changed, and the client gets the message as an error. */

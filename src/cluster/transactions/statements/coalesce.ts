@@ -1,5 +1,5 @@
 /**
- * The short way for MGET, MSET, DEL and their like, which make up most batches. They are split
+ * MGET, MSET, DEL and other commands whose keys have nothing to do with each other. They are split
  * in one pass over their keys. Consecutive MGETs or MSETs become one command in each shard, which
  * then plans, tries and logs one instead of one for each client.
  */
@@ -14,11 +14,16 @@ import {
   PackedStatement,
 } from "../packed_statement.ts";
 import type { Piece } from "../transaction.ts";
-import type { Context } from "./context.ts";
+import type { Context, Key } from "./context.ts";
 import { elementEnd, integerReply, isError, lineOf } from "./resp.ts";
-import type { Split } from "./split.ts";
 
 type Groups = Extract<Policy, { readonly kind: "groups" }>;
+
+/** The pieces of one or more statements, and the way from the pieces' replies to theirs. */
+export interface Split {
+  readonly pieces: readonly Piece[];
+  join(replies: readonly string[]): string[];
+}
 
 /** One shard's groups, and its reply with the place of the next element. */
 interface Share {
@@ -39,12 +44,11 @@ export class Coalesced {
     this.#policy = policy;
   }
 
-  /** Begins with a statement whose arguments are whole groups; undefined for any other. */
+  /** Begins with a statement of whole groups that no key's value can make fail as a whole; undefined for any other. */
   static of(context: Context, statement: Statement): Coalesced | undefined {
     const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
-    const isPlain = policy?.kind === "groups" && policy.trailing === 0 &&
-      spanning !== "all or none" && hasWholeGroups(statement, policy) &&
-      !context.transaction.map.hasOpenSlots;
+    const isPlain = policy?.kind === "groups" &&
+      spanning !== "all or none" && hasWholeGroups(statement, policy);
     if (!isPlain) return undefined;
     const coalesced = new Coalesced(policy);
     coalesced.#add(context, statement);
@@ -53,8 +57,8 @@ export class Coalesced {
 
   /** Adds the next statement, if its reply has an element for each argument or is always the same. */
   takes(context: Context, statement: Statement): boolean {
-    const { joining, size } = this.#policy;
-    const mayJoin =
+    const { joining, size, trailing } = this.#policy;
+    const mayJoin = trailing === 0 &&
       (joining === "first" || joining === "places" && size === 1) &&
       isAlike(this.statements[0], statement) &&
       hasWholeGroups(statement, this.#policy);
@@ -69,7 +73,8 @@ export class Coalesced {
       return;
     }
     const { args } = statement;
-    for (let at = 1; at < args.length; at += this.#policy.size) {
+    const { size, trailing } = this.#policy;
+    for (let at = 1; at < args.length - trailing; at += size) {
       this.#slots.push(facts.slotOf(args[at]));
     }
   }
@@ -89,9 +94,14 @@ export class Coalesced {
     else transaction.lockOnly([], this.#slots);
   }
 
-  /** To be called after `lock`. */
-  split({ transaction: { map } }: Context): Split {
-    const { size } = this.#policy;
+  /**
+   * To be called when the keys are locked.
+   * @param keys are needed while some slot moves key by key, and must have been located
+   */
+  split(context: Context, keys?: readonly Key[]): Split {
+    const { map } = context.transaction;
+    const { size, trailing } = this.#policy;
+    let tail = "";
     const [{ name, db, protocol, flags }] = this.statements;
     const word = text.write(argumentOf(this.statements[0], 0));
     const shares: Share[] = [];
@@ -101,10 +111,12 @@ export class Coalesced {
     for (const statement of this.statements) {
       const cursor = { text: packedOf(statement), at: 0 };
       skipTexts(cursor, 1);
-      while (cursor.at < cursor.text.length) {
+      for (let left = groupCount(statement, this.#policy); left > 0; left--) {
         const start = cursor.at;
         const slot = this.#slots[owners.length];
-        const shard = map.ownerOf(slot);
+        const shard = keys
+          ? context.shardOf(keys[owners.length])
+          : map.ownerOf(slot);
         if (byShard[shard] === undefined) {
           byShard[shard] = { shard, packed: word, slots: [], reply: "", at: 0 };
           shares.push(byShard[shard]);
@@ -115,13 +127,14 @@ export class Coalesced {
         share.slots.push(slot);
         owners.push(share);
       }
+      tail = cursor.text.slice(cursor.at);
     }
     const pieces = shares.map(({ shard, packed, slots }): Piece => {
-      const count = 1 + size * slots.length;
+      const count = 1 + size * slots.length + trailing;
       const statement = new PackedStatement(
         { name, db, protocol, flags },
         count,
-        packed,
+        packed + tail,
       );
       return { shard, command: { statement, slots } };
     });
@@ -133,7 +146,7 @@ export class Coalesced {
     shares: readonly Share[],
     owners: readonly Share[],
   ): string[] {
-    const { joining, size } = this.#policy;
+    const { joining } = this.#policy;
     const error = replies.find(isError);
     if (error !== undefined || joining === "first") {
       return this.statements.map(() => error ?? replies[0]);
@@ -148,7 +161,7 @@ export class Coalesced {
     });
     let key = 0;
     return this.statements.map((statement) => {
-      const count = (countOf(statement) - 1) / size;
+      const count = groupCount(statement, this.#policy);
       let reply = `*${count}\r\n`;
       for (const end = key + count; key < end; key++) {
         const share = owners[key];
@@ -161,9 +174,13 @@ export class Coalesced {
   }
 }
 
-function hasWholeGroups(statement: Statement, { size }: Groups): boolean {
-  const count = countOf(statement);
-  return count > 1 && (count - 1) % size === 0;
+function groupCount(statement: Statement, { size, trailing }: Groups): number {
+  return (countOf(statement) - 1 - trailing) / size;
+}
+
+function hasWholeGroups(statement: Statement, policy: Groups): boolean {
+  const count = groupCount(statement, policy);
+  return count > 0 && Number.isInteger(count);
 }
 
 function isAlike(one: Statement, other: Statement): boolean {

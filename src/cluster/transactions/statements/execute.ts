@@ -9,7 +9,7 @@ import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
 import { plain } from "../packed_statement.ts";
 import type { Piece } from "../transaction.ts";
-import { Coalesced } from "./coalesce.ts";
+import { Coalesced, type Split } from "./coalesce.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
 import {
   gather,
@@ -19,7 +19,7 @@ import {
 } from "./gather.ts";
 import { moveInLists, moveInSets, moveInSortedSets } from "./moves.ts";
 import { popFirst, readStreams } from "./pops.ts";
-import { type Split, splitPlainly, writeAllOrNone } from "./split.ts";
+import { writeAllOrNone } from "./split.ts";
 import type { SpanningStrategy } from "../../../framework/traits.ts";
 import { Retry } from "../errors.ts";
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
@@ -133,7 +133,9 @@ function lockedSteps(
   let open: Coalesced | undefined = undefined;
   for (const statement of statements) {
     if (open?.takes(context, statement)) continue;
-    open = Coalesced.of(context, statement);
+    open = context.transaction.map.hasOpenSlots
+      ? undefined
+      : Coalesced.of(context, statement);
     steps.push(
       open ??
         { statement: plain(statement), keys: context.lockKeys(statement) },
@@ -182,7 +184,7 @@ function add(
     batch.addWhole(statement, context.piece(statement, keys));
     return true;
   }
-  const split = splitPlainly(context, statement, keys);
+  const split = Coalesced.of(context, statement)?.split(context, keys);
   if (split !== undefined) batch.addSplit(split);
   return split !== undefined;
 }

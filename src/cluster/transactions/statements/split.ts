@@ -1,54 +1,10 @@
-/** Commands whose keys have nothing to do with each other: each shard runs them for its own. */
+/** Statements that each shard runs for its own keys. */
 
 import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import type { Context, Key, Outcome } from "./context.ts";
 import { gather } from "./gather.ts";
-import { elementsOf, integerReply, isError, lineOf } from "./resp.ts";
-
-/** The pieces of one or more statements, and the way from the pieces' replies to theirs. */
-export interface Split {
-  readonly pieces: readonly Piece[];
-  join(replies: readonly string[]): string[];
-}
-
-/** A command that no key's value can make fail as a whole; undefined for any other. */
-export function splitPlainly(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Split | undefined {
-  const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
-  if (policy?.kind !== "groups" || spanning === "all or none") {
-    return undefined;
-  }
-  if (lacksValue(statement, keys, policy.size)) return undefined;
-  const groups = context.byShard(keys);
-  return {
-    pieces: piecesOf(context, statement, groups, policy.size),
-    join: (replies) => {
-      const error = replies.find(isError);
-      if (error !== undefined || policy.joining === "first") {
-        return [error ?? replies[0]];
-      }
-      if (policy.joining === "places") {
-        return [interleave(groups, replies, policy.size)];
-      }
-      return [integerReply(
-        replies.reduce((sum, reply) => sum + Number(lineOf(reply)), 0),
-      )];
-    },
-  };
-}
-
-/** Whether the last key has fewer than `size - 1` values, which only the whole command can report. */
-function lacksValue(
-  { args }: Statement,
-  keys: readonly Key[],
-  size: number,
-): boolean {
-  return keys.at(-1)!.index + size > args.length;
-}
+import { isError } from "./resp.ts";
 
 /** The statement once for each group, with only that group's keys and their `size - 1` values. */
 export function piecesOf(
@@ -76,21 +32,6 @@ export function piecesOf(
   });
 }
 
-function interleave(
-  groups: readonly (readonly Key[])[],
-  replies: readonly string[],
-  size: number,
-): string {
-  const elements: string[] = [];
-  groups.forEach((group, at) => {
-    const found = elementsOf(replies[at]);
-    group.forEach(({ index }, place) =>
-      elements[(index - 1) / size] = found[place]
-    );
-  });
-  return `*${elements.length}\r\n${elements.join("")}`;
-}
-
 /** MSETNX, MSETEX and JSON.MSET, which write all their keys or none. */
 export async function writeAllOrNone(
   context: Context,
@@ -99,7 +40,8 @@ export async function writeAllOrNone(
 ): Promise<Outcome> {
   const { transaction } = context;
   const size = context.facts.traitsOf(statement).argumentsPerKey || 2;
-  if (lacksValue(statement, keys, size)) {
+  // Only the whole command can report that its last key lacks a value.
+  if (keys.at(-1)!.index + size > statement.args.length) {
     return await gather(context, statement, keys);
   }
   const savepoint = transaction.savepoint();
