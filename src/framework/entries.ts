@@ -92,6 +92,9 @@ export const FLAG_BITS: Readonly<Record<CommandFlag, number>> = bitsOf(
   COMMAND_FLAGS,
 );
 
+/** A command with one of these flags may have effects. */
+export const CHANGE_FLAGS: number = FLAG_BITS.write | FLAG_BITS.may_replicate;
+
 /** The bit of every category in `ACL_CATEGORIES`: 1 << its place. */
 export const ACL_BITS: Readonly<Record<typeof ACL_CATEGORIES[number], number>> =
   bitsOf(

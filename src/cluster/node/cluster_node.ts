@@ -16,7 +16,7 @@ import type { Client } from "../../framework/client.ts";
 import { UnfinishedCommand } from "../../server/clients/unfinished_command.ts";
 import { type Answer, ClusterChanges } from "./changes.ts";
 import { Forwarding } from "../forwarding/node/forwarding.ts";
-import { receiveStandIns } from "../forwarding/node/stand_ins.ts";
+import { receiveProxyClients } from "../forwarding/node/proxy_clients.ts";
 import { ClusterEvents } from "../events/node/cluster_events.ts";
 import { ConsistencyChecker } from "../consistency/node/consistency_checker.ts";
 import { ReplicaCheck } from "../consistency/node/replica_check.ts";
@@ -205,7 +205,7 @@ export class ClusterNode implements LocalNode, Sharding {
       this.code,
     );
     this.events = new ClusterEvents(server, links, view);
-    receiveStandIns(
+    receiveProxyClients(
       server,
       links,
       () => this.#hasData,

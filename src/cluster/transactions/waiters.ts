@@ -6,6 +6,7 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
+import { within } from "../../base/sleep.ts";
 import type { Channel } from "./channels.ts";
 import type { TransactionWaiter } from "./transaction.ts";
 
@@ -85,12 +86,7 @@ export class Waiter implements TransactionWaiter {
         this.channels.delete(channel);
       })
     );
-    let timer: ReturnType<typeof setTimeout> | undefined = undefined;
-    await new Promise((resolve) => {
-      timer = setTimeout(resolve, RESERVATION_MS);
-      Promise.all(steps).then(resolve);
-    });
-    clearTimeout(timer);
+    await within(Promise.all(steps), RESERVATION_MS, undefined);
   }
 
   /** Ends the present or the next wait. Being woken does not undo another reason. */
@@ -111,22 +107,11 @@ export class Waiter implements TransactionWaiter {
       if (end === "error") return end;
       if (end === "timeout" || nowMs >= untilMs) return "timeout";
       if (end === "woken" || nowMs >= againAtMs) return "woken";
-      await this.#sleep(Math.min(untilMs, againAtMs) - nowMs);
-    }
-  }
-
-  async #sleep(durationMs: number): Promise<void> {
-    let timer: ReturnType<typeof setTimeout> | undefined = undefined;
-    await new Promise<void>((resolve) => {
+      const { promise, resolve } = Promise.withResolvers<void>();
       this.#resolve = resolve;
-      if (durationMs === Infinity) return;
-      timer = setTimeout(
-        resolve,
-        Math.min(Math.ceil(durationMs), TIMER_MS_MAX),
-      );
-    });
-    clearTimeout(timer);
-    this.#resolve = undefined;
+      const leftMs = Math.ceil(Math.min(untilMs, againAtMs) - nowMs);
+      await within(promise, Math.min(leftMs, TIMER_MS_MAX), undefined);
+    }
   }
 }
 

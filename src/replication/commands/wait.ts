@@ -88,7 +88,7 @@ function waitHandler(call: Call): void {
 
 /**
  * How far the client has written. A script runs commands for it, and so does whichever
- * stand-in is free on another node: for these, everything counts.
+ * proxy client is free on another node: for these, everything counts.
  */
 function writtenBy(
   { client, services }: Call,

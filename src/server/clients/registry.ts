@@ -57,7 +57,7 @@ export class Registry implements ClientRegistry {
   readonly #closeHooks: ((client: Client) => void)[] = [];
   readonly #refusals = new LastWords();
   /** Connections of clients that stand for others, of another node. */
-  #standInCount = 0;
+  #proxyCount = 0;
   /** Connections of other ports, which count towards `maxclients`. */
   #guestCount = 0;
   /** Connections that `admit` has not decided on yet. */
@@ -166,7 +166,7 @@ export class Registry implements ClientRegistry {
 
   /** Whether `maxclients` is reached. Clients of other nodes do not count. */
   get #isFull(): boolean {
-    return this.count + this.#guestCount - this.#standInCount >=
+    return this.count + this.#guestCount - this.#proxyCount >=
       this.maxClients;
   }
 
@@ -294,7 +294,7 @@ export class Registry implements ClientRegistry {
    * Takes a client that stands for one of another node, where it has been let in.
    * `introduce` says who it is. Returns false if there is no memory for it.
    */
-  takeStandIn(
+  takeProxyClient(
     stream: Stream,
     introduce: (connection: Connection) => void,
   ): boolean {
@@ -303,7 +303,7 @@ export class Registry implements ClientRegistry {
     introduce(connection);
     this.#connections.set(id, connection);
     this.census.touch(connection.client);
-    this.#standInCount++;
+    this.#proxyCount++;
     if (connection.start()) return true;
     this.close(connection, undefined);
     return false;
@@ -327,7 +327,7 @@ export class Registry implements ClientRegistry {
     for (const forget of this.#closeHooks) forget(client);
     this.census.remove(client);
     this.#connections.delete(client.id);
-    if (client.origin !== undefined) this.#standInCount--;
+    if (client.origin !== undefined) this.#proxyCount--;
     connection.dispose();
   }
 

@@ -9,6 +9,7 @@ import { lowerCase, upperCase } from "../../base/byte_string.ts";
 import type { Core } from "../../core/mod.ts";
 import type { Client } from "../../framework/client.ts";
 import {
+  CHANGE_FLAGS,
   type CommandEntry,
   type CommandTable,
   FLAG_BITS,
@@ -23,7 +24,6 @@ interface Access extends Pick<AccessControl, "findDenial"> {
 /** A longer argument is no name of a subcommand, and no password of a node. */
 const WORD_BYTES_MAX = 256;
 
-const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 /** The administrative commands that give out what `PSYNC` does. */
 const EXPORTS = ["archive", "ft._dump"];
 
@@ -101,7 +101,7 @@ export class RenamedCommands {
       this.#access.findDenial(user, names.get(name)!, 0, db) === undefined;
     if (!mayRun("psync")) return false;
     if (EXPORTS.includes((entry.parent ?? entry).fullName)) return true;
-    if ((entry.flagBits & CHANGES) === 0) {
+    if ((entry.flagBits & CHANGE_FLAGS) === 0) {
       return (entry.flagBits & FLAG_BITS.admin) === 0;
     }
     return mayRun("replicaof") && !renamed.has("cluster");
@@ -144,5 +144,5 @@ export class RenamedCommands {
 
 function mayBeEffect({ flagBits }: CommandEntry): boolean {
   return (flagBits & FLAG_BITS.admin) === 0 ||
-    (flagBits & CHANGES) !== 0;
+    (flagBits & CHANGE_FLAGS) !== 0;
 }

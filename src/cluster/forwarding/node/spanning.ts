@@ -1,6 +1,6 @@
 /** Hands a client's command or EXEC to a cross-shard transaction, and its reply to the client. */
 
-import { latin1FromBytes, pooledLatin1 } from "../../../base/latin1.ts";
+import { pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
@@ -228,7 +228,7 @@ export class Spanning {
   ): Promise<Uint8Array> {
     const problem = this.#problemWith(bytes.length, 0);
     const running = state.running = problem === undefined
-      ? start(readCommands(latin1FromBytes(bytes), bytes))
+      ? start(readCommands(bytes))
       : failed(problem);
     try {
       return pooledLatin1(await running.reply);

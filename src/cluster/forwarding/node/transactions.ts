@@ -8,7 +8,11 @@ import { frameOf } from "../../../base/resp/encoder.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import {
+  CHANGE_FLAGS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
@@ -20,7 +24,6 @@ import type { Server } from "../../../server/server.ts";
 
 const MOVABLE_WRITE = FLAG_BITS.movablekeys | FLAG_BITS.write;
 
-const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
 const ARRAY = 0x2a;
 const MINUS = 0x2d;
@@ -97,7 +100,7 @@ export function isExecElsewhere(
   const { client, pipeline } = state;
   if (client.multiFailed) {
     // Nothing will run, so a replica must not refuse EXEC for the queued writes.
-    client.queueFlags &= ~CHANGES;
+    client.queueFlags &= ~CHANGE_FLAGS;
     return false;
   }
   if (state.transaction!.isSpanning) return true;
@@ -140,7 +143,7 @@ export function runTransaction(
   const { slot, others, watched } = state.transaction!;
   // Keys that are watched elsewhere still count there.
   state.transaction = undefined;
-  const isRepeatable = (client.queueFlags & CHANGES) === 0;
+  const isRepeatable = (client.queueFlags & CHANGE_FLAGS) === 0;
   const wantsReply = server.executor.noteForwarded(client, entry);
   const commands = queuedCommands(server, client);
   const invalidate = trackerOf(server, client, entry);

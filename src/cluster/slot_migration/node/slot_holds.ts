@@ -5,12 +5,10 @@
  */
 
 import type { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import { CHANGE_FLAGS, type CommandEntry } from "../../../framework/entries.ts";
 import { SLOT_COUNT } from "../../../core/mod.ts";
 import { WaitQueue } from "../../../framework/wait.ts";
 import type { Hold } from "../../../server/execution/admission_rule.ts";
-
-const WRITES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
 /** Commands for the keys of a slot that are executed, the most first. */
 export const ACCESS_ALL = 0;
@@ -125,7 +123,7 @@ export class SlotHolds implements Hold {
     if (slot < 0) return isFlush(entry) && this.#holdsFlush();
     const access = this.#access[slot];
     return access === ACCESS_NONE || this.#uncertain.has(slot) ||
-      (access === ACCESS_READS && (flags & WRITES) !== 0) ||
+      (access === ACCESS_READS && (flags & CHANGE_FLAGS) !== 0) ||
       (access === ACCESS_WITHOUT_MIGRATE && entry.traits.transfersKeys);
   }
 

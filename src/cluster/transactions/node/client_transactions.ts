@@ -3,7 +3,11 @@
 import { upperCase } from "../../../base/byte_string.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import {
+  CHANGE_FLAGS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -42,8 +46,6 @@ import { KeyPrefixes } from "../key_prefixes.ts";
 import { argumentOf, countOf } from "../packed_statement.ts";
 import { adviceFor, ScriptRates } from "../script_rates.ts";
 import { visibleReply } from "./visible_keys.ts";
-
-const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
 /** The keys that a client watches. */
 export interface Watched {
@@ -128,7 +130,8 @@ export class ClientTransactions {
           ? [{ index: 1, flags: [] }]
           : getKeys(spec, args);
       },
-      mayWrite: (name) => (detached.entryOf(name)!.flagBits & CHANGES) !== 0,
+      mayWrite: (name) =>
+        (detached.entryOf(name)!.flagBits & CHANGE_FLAGS) !== 0,
       slotOf: (key) => core.slotOf(key),
     };
   }
@@ -161,7 +164,7 @@ export class ClientTransactions {
       (flagBits & FLAG_BITS.blocking) !== 0;
     if (isApart) return undefined;
     const { hasOpenSlots } = this.#coordinator.map;
-    const mayLock = (flagBits & CHANGES) !== 0 || traits.followsPatterns ||
+    const mayLock = (flagBits & CHANGE_FLAGS) !== 0 || traits.followsPatterns ||
       traits.script !== undefined;
     return !hasOpenSlots && !mayLock ? "read" : "run";
   }

@@ -27,6 +27,7 @@ import {
   KILLED,
 } from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
+import { frameTexts } from "../../forwarding/node/frame_request.ts";
 import { withFieldset } from "./statement_fieldsets.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import {
@@ -125,7 +126,7 @@ export class RelayedScript implements ScriptHost {
 
   /** Runs EVAL, FCALL or a related command. Throws what the transaction throws. */
   async run(statement: Statement): Promise<ScriptResult> {
-    while (this.#isBusy) await this.#giveWay();
+    while (this.#isBusy) await this.#yield();
     const found = this.#find(statement);
     if (typeof found === "string") return { reply: found, hasFailed: false };
     const { script, machine, given } = found;
@@ -151,9 +152,9 @@ export class RelayedScript implements ScriptHost {
       }
       // This node's own shard answers in microtasks, which let no other client in.
       if (this.#server.clock.monotonicMs() > this.#sliceEndMs) {
-        await this.#giveWay();
+        await this.#yield();
       }
-      while (this.#isBusy) await this.#giveWay();
+      while (this.#isBusy) await this.#yield();
     }
   }
 
@@ -162,7 +163,7 @@ export class RelayedScript implements ScriptHost {
     return this.#server.get(Scripting).running !== undefined;
   }
 
-  async #giveWay(): Promise<void> {
+  async #yield(): Promise<void> {
     await new Promise<void>((resolve) =>
       this.#server.afterWaitingEvents(resolve)
     );
@@ -256,12 +257,8 @@ export class RelayedScript implements ScriptHost {
       ? "ERR Unknown Redis command called from script"
       : admission.forScript(this.#scope.caller, entry, rights);
     if (this.#refusal !== undefined) return "here";
-    const args: string[] = [];
-    for (let at = 0; at < count; at++) {
-      args.push(core.text(core.argPtr(at), core.argLength(at)));
-    }
     const statement = withFieldset(
-      this.#statementOf(entry!, args),
+      this.#statementOf(entry!, frameTexts(core)),
       entry!.traits,
       this.#client.attached(Fieldsets),
     );

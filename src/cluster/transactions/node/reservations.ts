@@ -15,6 +15,7 @@
 
 import type { Clock } from "../../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
+import { within } from "../../../base/sleep.ts";
 import type { Client } from "../../../framework/client.ts";
 import type {
   BlockedKeys,
@@ -193,7 +194,10 @@ export class Reservations implements KeyReservations {
     }));
     const { consumer, ended, turns } = reservation;
     if (consumes && (consumer?.waiter ?? waiter) !== waiter) return false;
-    writer?.port.holdReplies(bounded(ended.promise));
+    // Other moves can keep feeding the slot.
+    writer?.port.holdReplies(
+      within(ended.promise, TRANSACTION_MS_MAX, 0).then(() => {}),
+    );
     const turn = this.#turnOf(waiter);
     if (onOverdue !== undefined) turn.onOverdue = onOverdue;
     if (consumes) reservation.consumer = turn;
@@ -274,14 +278,6 @@ export class Reservations implements KeyReservations {
       this.end(waiter);
     }
   }
-}
-
-/** Other moves can keep feeding a reserved slot. */
-function bounded(served: Promise<unknown>): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, TRANSACTION_MS_MAX);
-    served.then(() => resolve(clearTimeout(timer)));
-  });
 }
 
 function add(counts: Map<number, number>, slot: number, by: number): void {

@@ -6,7 +6,11 @@
 
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import type { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import {
+  CHANGE_FLAGS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../../framework/entries.ts";
 import { type HeldLocks, LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
@@ -19,8 +23,6 @@ type GuardHost = Pick<
   Server,
   "blocking" | "clock" | "core" | "keyspace" | "turns" | "whenSettled"
 >;
-
-const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
 /** The methods of `Routing` that the guard calls. That class imports this one. */
 interface GuardedRouting {
@@ -138,7 +140,7 @@ export class SlotGuard implements Hold {
     const entries = entry.traits.runsQueue
       ? client.queue.map((queued) => queued.entry)
       : [entry];
-    const isWrite = (flags & CHANGES) !== 0;
+    const isWrite = (flags & CHANGE_FLAGS) !== 0;
     // Only a transaction in doubt may have been acknowledged without being applied here.
     const readsAll = entries.some(({ traits }) => traits.usesAllKeys) &&
       this.#routing.seesOneServer(client) && this.#isInDoubt();

@@ -7,7 +7,11 @@
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
 import type { Call } from "../../../framework/call.ts";
 import { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import {
+  CHANGE_FLAGS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../../framework/entries.ts";
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
@@ -37,8 +41,6 @@ import { type Context, context } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
 import { OpenTrial } from "./open_trial.ts";
 import { Savepoint } from "../../../server/execution/savepoint.ts";
-
-const CHANGES = FLAG_BITS.write | FLAG_BITS.may_replicate;
 
 /** The contexts of a trial's commands, by the flags of their statements. */
 const CONTEXTS: Readonly<Record<number, Context>> = {
@@ -388,7 +390,7 @@ export class Trials {
       ? this.#messages
       : this.#messages.filter(({ eventClass }) => eventClass !== "expired");
     if (effects === "" && messages.length === 0) return;
-    workspace.mayHaveWritten ||= (entry.flagBits & CHANGES) !== 0;
+    workspace.mayHaveWritten ||= (entry.flagBits & CHANGE_FLAGS) !== 0;
     workspace.redo.add({ round, slots, effects, messages });
   }
 

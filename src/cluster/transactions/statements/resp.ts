@@ -1,7 +1,7 @@
 /** Complete replies of participants, as byte strings. */
 
 import { assert } from "../../../base/assert.ts";
-import { pooledLatin1 } from "../../../base/latin1.ts";
+import { latin1FromBytes } from "../../../base/latin1.ts";
 import { BULK, CR, LINE_END_BYTES, ZERO } from "../../../base/resp/encoder.ts";
 import { CommandParser, LENIENT } from "../../../base/resp/commands.ts";
 
@@ -69,17 +69,15 @@ export function stringsOf(reply: string): string[] {
   return elementsOf(reply).map((element) => bulkOf(element)!);
 }
 
-/** The arguments of each command of a valid RESP stream. `bytes` is the same stream, if it is at hand. */
-export function readCommands(
-  text: string,
-  bytes: Uint8Array = pooledLatin1(text),
-): string[][] {
+/** The arguments of each command of a valid RESP stream. */
+export function readCommands(bytes: Uint8Array): string[][] {
+  const text = latin1FromBytes(bytes);
   const parser = new CommandParser(LENIENT);
   const { spans } = parser;
   const commands: string[][] = [];
   while (parser.end < bytes.length) {
     if (!parser.parse(bytes, parser.end, bytes.length)) {
-      assert.fail("a redo log is not RESP");
+      assert.fail("a forwarded command is not RESP");
     }
     const args: string[] = [];
     for (let at = 0; at < 2 * parser.count; at += 2) {

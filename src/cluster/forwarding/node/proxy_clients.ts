@@ -28,7 +28,7 @@ const NOBODY: ClientIdentity = ["nobody", "0", "2", "", "", "-@all"];
  * Takes the commands that other nodes send.
  * @param isReady whether there are all data; until then they are refused
  */
-export function receiveStandIns(
+export function receiveProxyClients(
   server: Server,
   links: Links,
   isReady: () => boolean,
@@ -65,7 +65,7 @@ function accept(
   const stream = new FlowStream(flow, address);
   // In case that it does not come into being.
   stream.refusal = "CLUSTERDOWN Out of memory for a forwarded client";
-  const isTaken = server.clients.takeStandIn(stream, (connection) => {
+  const isTaken = server.clients.takeProxyClient(stream, (connection) => {
     const { client } = connection;
     const shares = new ShareRunner(connection, flow);
     reader.apply(client, NOBODY);
