@@ -116,6 +116,7 @@ export interface EnumOption<
   readonly synonyms?: Readonly<Partial<Record<Member, NoInfer<Member>>>>;
   /** Members AiKv knows but refuses, and why. */
   readonly refused?: Readonly<Partial<Record<Member, string>>>;
+  /** Redis's error for another value, before the list of members. */
   readonly problem?: string;
 }
 
@@ -193,14 +194,28 @@ export function camelCase(name: string): string {
   return name.replace(/-(.)/g, (_, char: string) => char.toUpperCase());
 }
 
+/** The properties of a kind of option that its builder has no parameter for. */
+type TraitsOf<Kind extends Option> = Partial<
+  Omit<
+    Kind,
+    | "kind"
+    | "name"
+    | "summary"
+    | "default"
+    | "members"
+    | "min"
+    | "max"
+    | "isMultiArgument"
+  >
+>;
+
 const SINGLE = { isMultiArgument: false } as const;
 
 export function bool<const Name extends string>(
   name: Name,
   default_: boolean,
   summary: string,
-  traits: OptionTraits & Pick<BoolOption, "needsSavePoints" | "substitution"> =
-    {},
+  traits: TraitsOf<BoolOption> = {},
 ): BoolOption<Name> {
   return {
     ...SINGLE,
@@ -212,22 +227,12 @@ export function bool<const Name extends string>(
   };
 }
 
-/** Limits of a number, both inclusive, and how it is written. */
-export interface NumberTraits extends OptionTraits {
-  readonly form?: NumberForm;
-  readonly isUnsigned?: boolean;
-  readonly isMinusOneAllowed?: boolean;
-  readonly clampTo?: readonly [bigint, bigint];
-  readonly validate?: Validate<bigint>;
-  readonly errors?: NumberOption["errors"];
-}
-
 export function number<const Name extends string>(
   name: Name,
   default_: bigint,
   range: readonly [min: bigint, max: bigint],
   summary: string,
-  traits: NumberTraits = {},
+  traits: TraitsOf<NumberOption> = {},
 ): NumberOption<Name> {
   return {
     ...SINGLE,
@@ -243,11 +248,6 @@ export function number<const Name extends string>(
   };
 }
 
-export interface StringTraits extends OptionTraits {
-  readonly form?: "text" | "bytes" | "path";
-  readonly validate?: Validate<string>;
-}
-
 export function string<
   const Name extends string,
   Default extends string | null,
@@ -255,7 +255,7 @@ export function string<
   name: Name,
   default_: Default,
   summary: string,
-  traits: StringTraits = {},
+  traits: TraitsOf<StringOption> = {},
 ): StringOption<Name, Default> {
   return {
     ...SINGLE,
@@ -268,19 +268,12 @@ export function string<
   };
 }
 
-export interface EnumTraits<Member extends string> extends OptionTraits {
-  /** Redis's error for another value, before the list of members. */
-  readonly problem?: string;
-  readonly synonyms?: Readonly<Partial<Record<Member, NoInfer<Member>>>>;
-  readonly refused?: Readonly<Partial<Record<Member, string>>>;
-}
-
 export function oneOf<const Name extends string, const Member extends string>(
   name: Name,
   default_: NoInfer<Member>,
   members: readonly Member[],
   summary: string,
-  traits: EnumTraits<NoInfer<Member>> = {},
+  traits: TraitsOf<EnumOption<string, NoInfer<Member>>> = {},
 ): EnumOption<Name, Member> {
   return {
     ...SINGLE,
@@ -297,7 +290,7 @@ export function flags<const Name extends string, Member extends string>(
   name: Name,
   members: Readonly<Record<Member, number>>,
   summary: string,
-  traits: OptionTraits & { readonly validate?: Validate<number> } = {},
+  traits: TraitsOf<FlagsOption> = {},
 ): FlagsOption<Name, Member> {
   return {
     ...traits,

@@ -104,7 +104,6 @@ export interface OptionEntry {
   /** In lower case, as `CONFIG GET *` shows it. */
   readonly name: string;
   readonly option: Option;
-  readonly isAlias: boolean;
   /** No pattern of `CONFIG GET` finds it. */
   readonly isHidden: boolean;
 }
@@ -128,15 +127,10 @@ export class OptionTable {
     this.options = this.groups.flatMap(({ options }) => options);
     this.entries = this.options.flatMap((option) => {
       const { name, alias, isHidden = false } = option;
-      const own = { name, option, isAlias: false, isHidden };
+      const own = { name, option, isHidden };
       if (!alias) return [own];
       const { isAliasHidden = isHidden } = option;
-      return [own, {
-        name: alias,
-        option,
-        isAlias: true,
-        isHidden: isAliasHidden,
-      }];
+      return [own, { name: alias, option, isHidden: isAliasHidden }];
     });
     this.#entryByName = new Map(this.entries.map((one) => [one.name, one]));
     assert(

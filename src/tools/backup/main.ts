@@ -8,11 +8,16 @@
 import { ConnectError } from "../../base/connect_error.ts";
 import { FileError } from "../../base/file_error.ts";
 import { randomId } from "../../base/random_id.ts";
-import { RespClient, RespConnectionError } from "../../base/resp/client.ts";
+import { RespConnectionError } from "../../base/resp/client.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath, pathMistake } from "../../base/typed_path.ts";
-import { makeOpen, pemReader, settleLogin } from "../common/connecting.ts";
+import {
+  makeConnect,
+  makeOpen,
+  pemReader,
+  settleLogin,
+} from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
 import { count } from "../common/words.ts";
@@ -38,9 +43,6 @@ import type { S3Module } from "./storage/storage.ts";
 import { USAGE } from "./usage.ts";
 import { barText } from "./words.ts";
 
-/** After this long, a master that does not answer may have been replaced. */
-const SILENCE_MS_MAX = 10_000;
-const REPLY_BYTES_MAX = 256 * 1024 * 1024;
 const encoder = new TextEncoder();
 
 async function pruneOnce(
@@ -186,8 +188,7 @@ export async function runBackup(
       platform,
       screen,
       open,
-      connect: async (endpoint) =>
-        new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX),
+      connect: makeConnect(open),
       isInterrupted: () => isInterrupted,
     };
     await execute(parts, request, loadS3);

@@ -3,7 +3,11 @@
 import { ConnectError } from "../../base/connect_error.ts";
 import { fileErrorText } from "../../base/file_error.ts";
 import type { ConnectTarget, Files, Stream } from "../../base/interfaces.ts";
-import { RespConnectionError, RespError } from "../../base/resp/client.ts";
+import {
+  RespClient,
+  RespConnectionError,
+  RespError,
+} from "../../base/resp/client.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { pathMistake } from "../../base/typed_path.ts";
@@ -12,6 +16,9 @@ import { type Connect, retryDropped } from "./server.ts";
 import { readTextFile } from "../../base/text_file.ts";
 
 const CONNECT_MS_MAX = 5000;
+/** A server may be busy for this long, as with a slow command. */
+const SILENCE_MS_MAX = 10_000;
+const REPLY_BYTES_MAX = 256 * 1024 * 1024;
 
 /** The text of a file; empty without a path. Throws {@linkcode UsageError}. */
 function readPem(files: Files, path: string | undefined): string {
@@ -71,6 +78,14 @@ export function makeOpen(
       : { kind: "tcp", host, port };
     return await network.connect(target, CONNECT_MS_MAX);
   };
+}
+
+/** Makes clients of the connections that `open` gives. */
+export function makeConnect(
+  open: (endpoint: Endpoint) => Promise<Stream>,
+): Connect {
+  return async (endpoint) =>
+    new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX);
 }
 
 /**

@@ -7,12 +7,9 @@ export interface NodeLine {
   readonly id: string;
   /** The node that was asked. */
   readonly isAsked: boolean;
-
   /** The ID of its master; undefined if it has none. */
   readonly master: string | undefined;
-
   readonly slots: readonly SlotRange[];
-
   /** The advertised address; empty if nobody has met the node, or another node has taken it. */
   readonly ip: string;
   /** The announced host name; empty if there is none. */
@@ -56,7 +53,6 @@ export function nodeLineOf(fields: readonly string[]): NodeLine {
     port: Number(port),
     busPort: Number(busPort),
     isAsked: flags.includes("myself"),
-
     isFailed: flags.includes("fail") || flags.includes("noaddr"),
     isConnected: fields[NODE_FIELD.link] === "connected",
     master: master === "-" ? undefined : master,
@@ -64,7 +60,6 @@ export function nodeLineOf(fields: readonly string[]): NodeLine {
       const [first, last = first] = range.split("-").map(Number);
       return { first, last };
     }),
-
     openSlots: slots.filter((one) => one.startsWith("["))
       .map((one) => parseInt(one.slice(1))),
   };

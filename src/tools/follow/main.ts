@@ -5,19 +5,12 @@
  * @module
  */
 
-import { RespClient } from "../../base/resp/client.ts";
 import { sleep } from "../../base/sleep.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
-import { makeOpen, settleLogin } from "../common/connecting.ts";
+import { makeConnect, makeOpen, settleLogin } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
-import type { Connect } from "../common/server.ts";
 import { EXIT, move, parseOptions, USAGE } from "./mod.ts";
-
-/** A server may be busy for a while: loading, or a slow command. */
-const SILENCE_MS_MAX = 10_000;
-/** INFO and CONFIG GET * are far shorter. */
-const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Runs `aikv-follow` with these arguments, and exits. */
 export async function runFollow(
@@ -43,8 +36,7 @@ export async function runFollow(
   try {
     const options = parseOptions(args, environment);
     const open = makeOpen(platform, options.tls);
-    const connect: Connect = async (endpoint) =>
-      new RespClient(await open(endpoint), SILENCE_MS_MAX, REPLY_BYTES_MAX);
+    const connect = makeConnect(open);
     const from = await settleLogin(options.from, connect);
     const to = await settleLogin(options.to, connect);
     exitCode = await move({

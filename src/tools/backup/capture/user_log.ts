@@ -2,6 +2,7 @@
 
 import { SETBACK_MS_MAX } from "../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../common/address.ts";
+import { isUnavailable } from "../../common/disk.ts";
 import { byteStringsOf, ServerError } from "../../common/server.ts";
 import { SKEW_MS_MAX } from "../archive/epochs.ts";
 import type { Moment } from "../archive/objects.ts";
@@ -86,10 +87,9 @@ export class UserLog {
     try {
       return byteStringsOf(await server.call("ACL", "LIST")).map(encodeName);
     } catch (error) {
-      if (
-        !(error instanceof ServerError &&
-          /NOPERM|unknown command/.test(error.message))
-      ) throw error;
+      if (!(error instanceof ServerError && isUnavailable(error.message))) {
+        throw error;
+      }
       this.#isRefused = true;
       this.#parts.problems.log(
         "ACL users are not backed up: the backup user needs +acl|list",

@@ -17,8 +17,6 @@ import {
 export interface ClusterNode extends NodeLine, Address {
   readonly isMaster: boolean;
   readonly epoch: number;
-  /** The ID of the master that it follows; empty if it is one. */
-  readonly masterId: string;
 }
 
 /** A node's answer to `CLUSTER NODES`. */
@@ -49,7 +47,6 @@ export class ClusterMap {
           host: line.ip || host,
           isMaster: fields[NODE_FIELD.flags].split(",").includes("master"),
           epoch: Number(fields[NODE_FIELD.epoch]),
-          masterId: line.master ?? "",
         });
       }
     }

@@ -64,8 +64,8 @@ export class Shards {
     for (const { follower, masterId } of shards) {
       follower.own(slots.get(masterId)!);
     }
-    for (const { id, masterId } of map.nodes.values()) {
-      if (masterId !== "") this.#followed.set(id, masterId);
+    for (const { id, master } of map.nodes.values()) {
+      if (master !== undefined) this.#followed.set(id, master);
     }
   }
 

@@ -130,6 +130,6 @@ function isFailover(
   if (old === undefined || owner === undefined || old.id === owner.id) {
     return false;
   }
-  const wasReplica = before.nodes.get(owner.id)?.masterId === old.id;
+  const wasReplica = before.nodes.get(owner.id)?.master === old.id;
   return wasReplica || map.nodes.get(old.id)?.isMaster !== true;
 }

@@ -23,7 +23,7 @@ Deno.test("a map has the nodes, their addresses and their slots", () => {
   assert.deepEqual([first.host, first.port], ["10.0.0.1", 7000]);
   assert.deepEqual([second.host, second.port], ["10.0.0.7", 7001]);
   assert.deepEqual(map.nodes.get(C)?.host, "::1");
-  assert.equal(map.nodes.get(C)?.masterId, A);
+  assert.equal(map.nodes.get(C)?.master, A);
   assert.equal(map.owners[200], first);
   assert.equal(map.owners[150], second);
   assert.equal(map.missingSlots, 16384 - 201);
