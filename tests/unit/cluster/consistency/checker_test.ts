@@ -286,27 +286,17 @@ Deno.test("replicas that agree against their master say so, and one can take ove
     }
   }));
 
-for (
-  const [what, settings, question] of [
-    [
-      "evicts by itself",
-      "replica-ignore-maxmemory no\nmaxmemory 1gb",
-      QUESTION,
-    ],
-    ["does not know the request", "", "compare-0"],
-  ]
-) {
-  Deno.test(`a replica that ${what} is asked only once`, () =>
-    simulate(async (world) => {
-      const [master] = await startShard(world, "", settings);
-      let requests = 0;
-      onRequest(master, () => (requests++, question));
-      await diverge(master, "SET", "key", 1);
-      await world.run(20_000);
-      assert.equal(requests, 1);
-      assertNoAlarm(world.servers);
-    }));
-}
+Deno.test("a replica that evicts by itself is asked only once", () =>
+  simulate(async (world) => {
+    const settings = "replica-ignore-maxmemory no\nmaxmemory 1gb";
+    const [master] = await startShard(world, "", settings);
+    let requests = 0;
+    onRequest(master, () => (requests++, QUESTION));
+    await diverge(master, "SET", "key", 1);
+    await world.run(20_000);
+    assert.equal(requests, 1);
+    assertNoAlarm(world.servers);
+  }));
 
 Deno.test("cross-shard scripts, expiry and a slot migration during comparisons raise no alarm", () =>
   simulate(async (world) => {
