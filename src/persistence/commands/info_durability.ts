@@ -4,43 +4,45 @@ import { hundredths, type InfoOutput } from "../../framework/info_text.ts";
 import type { Services } from "../../framework/services.ts";
 import type { MetricsText } from "../../monitoring/metrics_text.ts";
 import type { AofFigures } from "../mod.ts";
-import type { PersistenceFigures } from "../node/figures.ts";
+import type { LoadProgress } from "../node/rdb_loading.ts";
 import { Storage } from "../node/storage.ts";
 
 /** `# Persistence` */
 export function writePersistence(out: InfoOutput, services: Services): void {
   const { appendOnly, rollback, snapshots, watermark } = services.get(Storage);
-  const now = snapshots.figures();
+  const { background, loading: { counts, progress }, saving } = snapshots;
   const { figures: aof } = appendOnly;
   // A snapshot or a rewrite: both count their keys here, and only one is under way.
-  const keysTotal = now.keysTotal || aof.keysTotal;
-  const keysDone = now.keysTotal > 0 ? now.keysDone : aof.keysDone;
+  const { keysTotal, keysDone } = background.current?.keysTotal
+    ? background.current
+    : aof;
+  const keptBytes = background.current?.keptBytes ?? 0;
   const percent = keysTotal === 0 ? 0 : keysDone / keysTotal * 100;
-  const isPersistent = watermark.isLogged || snapshots.saving.hasSavePoints;
-  out.field("loading", Number(now.loading?.isAside === false));
-  out.field("async_loading", Number(now.loading?.isAside === true));
-  out.field("current_cow_peak", now.keptBytes);
-  out.field("current_cow_size", now.keptBytes);
+  const isPersistent = watermark.isLogged || saving.hasSavePoints;
+  out.field("loading", Number(snapshots.isLoading));
+  out.field("async_loading", Number(snapshots.isLoadingAside));
+  out.field("current_cow_peak", keptBytes);
+  out.field("current_cow_size", keptBytes);
   out.field("current_cow_size_age", 0);
   out.field("current_fork_perc", hundredths(percent));
   out.field("current_save_keys_processed", keysDone);
   out.field("current_save_keys_total", keysTotal);
-  out.field("rdb_changes_since_last_save", now.changesSinceSave);
-  out.field("rdb_bgsave_in_progress", now.currentDurationSeconds < 0 ? 0 : 1);
-  out.field("rdb_last_save_time", now.lastSaveSeconds);
-  out.field("rdb_last_bgsave_status", now.lastStatus);
-  out.field("rdb_last_bgsave_time_sec", now.lastDurationSeconds);
-  out.field("rdb_current_bgsave_time_sec", now.currentDurationSeconds);
+  out.field("rdb_changes_since_last_save", saving.changesSinceSave);
+  out.field("rdb_bgsave_in_progress", Number(background.isRunning));
+  out.field("rdb_last_save_time", saving.lastSaveSeconds);
+  out.field("rdb_last_bgsave_status", saving.lastStatus);
+  out.field("rdb_last_bgsave_time_sec", background.lastDurationSeconds);
+  out.field("rdb_current_bgsave_time_sec", background.durationSeconds);
   out.field("rdb_saves", services.stats.saves);
-  out.field("rdb_saves_consecutive_failures", now.failures);
-  out.field("rdb_last_cow_size", now.lastKeptBytes);
-  out.field("rdb_last_load_keys_expired", now.lastExpiredKeys);
-  out.field("rdb_last_load_keys_loaded", now.lastLoadedKeys);
+  out.field("rdb_saves_consecutive_failures", saving.failures);
+  out.field("rdb_last_cow_size", background.lastKeptBytes);
+  out.field("rdb_last_load_keys_expired", counts.expiredKeys);
+  out.field("rdb_last_load_keys_loaded", counts.loadedKeys);
   writeAof(out, aof);
   out.field("module_fork_in_progress", 0);
   out.field("module_fork_last_cow_size", 0);
   writeAofSizes(out, aof);
-  writeLoading(out, now);
+  if (progress) writeLoading(out, progress, services.clock.nowMs());
   out.field("aikv_disk_state", watermark.state);
   out.field("aikv_persistent", Number(isPersistent));
   out.field("aikv_rollback_copies", rollback.directory.count);
@@ -84,9 +86,13 @@ function writeAofSizes(out: InfoOutput, aof: AofFigures): void {
   out.field("aof_delayed_fsync", aof.delayedSyncs);
 }
 
-function writeLoading(out: InfoOutput, { loading }: PersistenceFigures): void {
-  if (loading === undefined) return;
-  const { startedSeconds, loadedBytes, elapsedSeconds } = loading;
+function writeLoading(
+  out: InfoOutput,
+  loading: LoadProgress,
+  nowMs: number,
+): void {
+  const { startedSeconds, loadedBytes } = loading;
+  const elapsedSeconds = Math.floor(nowMs / 1000) - startedSeconds;
   // Where the master does not say how much will come, memory is a rough guess.
   const totalBytes = loading.totalBytes || loading.usedMemoryBytes;
   const share = loading.totalBytes > 0

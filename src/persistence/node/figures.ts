@@ -1,35 +1,7 @@
-/** The metrics of snapshots and of the LSM store. */
+/** The metrics of the LSM store. */
 
 import type { AofFigures, LsmStatistics } from "../mod.ts";
 import type { Budget } from "./memory_budget.ts";
-
-/** Figures for INFO; times in seconds, of Unix time where they are moments. */
-export interface PersistenceFigures {
-  readonly changesSinceSave: number;
-  readonly lastSaveSeconds: number;
-  readonly lastStatus: "ok" | "err";
-  /** Saves that have failed since the last that did not. */
-  readonly failures: number;
-  /** -1: there was none. */
-  readonly lastDurationSeconds: number;
-  readonly currentDurationSeconds: number;
-  readonly keysTotal: number;
-  readonly keysDone: number;
-  /** Bytes of keys that were serialised early, because somebody was about to use them. */
-  readonly keptBytes: number;
-  readonly lastKeptBytes: number;
-  readonly lastExpiredKeys: number;
-  readonly lastLoadedKeys: number;
-  readonly loading: {
-    /** Clients are served the old data meanwhile. */
-    readonly isAside: boolean;
-    readonly startedSeconds: number;
-    readonly totalBytes: number;
-    readonly loadedBytes: number;
-    readonly usedMemoryBytes: number;
-    readonly elapsedSeconds: number;
-  } | undefined;
-}
 
 /** Figures for INFO and LSM STATS. */
 export interface LsmFigures extends MaintenanceFigures {

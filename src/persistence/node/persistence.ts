@@ -18,7 +18,6 @@ import {
   type ReplaceResult,
   type ReplicaSource,
 } from "./data_replacement.ts";
-import type { PersistenceFigures } from "./figures.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import { RdbLoading } from "./rdb_loading.ts";
 import { RdbSaving } from "./rdb_saving.ts";
@@ -49,17 +48,17 @@ export class SnapshotBusy extends Error {
 /** Saves, streams and loads snapshots. */
 export class ServerPersistence {
   readonly writer: SnapshotWriter;
+  readonly background: BackgroundSnapshot;
   readonly saving: RdbSaving;
   readonly loading: RdbLoading;
   readonly #server: Server;
   readonly #storage: StorageState<LsmEngine>;
-  readonly #background: BackgroundSnapshot;
 
   constructor(server: Server, storage: StorageState<LsmEngine>) {
     this.#server = server;
     this.#storage = storage;
     this.writer = new SnapshotWriter(server, storage);
-    this.#background = new BackgroundSnapshot(server.clock);
+    this.background = new BackgroundSnapshot(server.clock);
     this.loading = new RdbLoading(
       server,
       storage,
@@ -69,7 +68,7 @@ export class ServerPersistence {
       server,
       storage.watermark,
       this.writer,
-      this.#background,
+      this.background,
     );
   }
 
@@ -83,15 +82,7 @@ export class ServerPersistence {
   }
 
   get isSavingInBackground(): boolean {
-    return this.#background.isRunning;
-  }
-
-  figures(): PersistenceFigures {
-    return {
-      ...this.saving.figures(),
-      ...this.#background.figures(),
-      ...this.loading.figures(),
-    };
+    return this.background.isRunning;
   }
 
   /** Makes the save or rewrite in progress fail (DEBUG FAIL-SNAPSHOT). */
@@ -111,7 +102,7 @@ export class ServerPersistence {
       const unfit = findUnfitKey(this.#server.keyspace, options.form);
       if (unfit !== undefined) throw unfit;
     }
-    return this.#background.track(this.writer.startStream(sink, options));
+    return this.background.track(this.writer.startStream(sink, options));
   }
 
   /**
@@ -123,17 +114,17 @@ export class ServerPersistence {
     slots: readonly number[],
   ): Background {
     if (this.isSnapshotBusy) throw new SnapshotBusy();
-    return this.#background.track(this.writer.start(output, slots));
+    return this.background.track(this.writer.start(output, slots));
   }
 
   /** Begins a rollback copy, in place of the snapshots that its full sync would abort anyway. */
   startRollback(sink: RdbSink): Background {
     this.#giveUpSnapshots();
-    return this.#background.track(this.writer.startRollback(sink));
+    return this.background.track(this.writer.startRollback(sink));
   }
 
   #giveUpSnapshots(): void {
-    this.#background.abort();
+    this.background.abort();
     this.writer.makeRoom();
   }
 

@@ -16,7 +16,6 @@ import {
   type ReplicationPosition,
 } from "../mod.ts";
 import { Spool } from "../snapshots/spool.ts";
-import type { PersistenceFigures } from "./figures.ts";
 import { LoadingLog } from "./loading_log.ts";
 import type { LsmEngine } from "./lsm_engine.ts";
 import type { StorageState } from "./storage_state.ts";
@@ -31,8 +30,10 @@ const ASIDE_SLICE_MS = 1;
  */
 const LOAD_SLICE_BYTES_MIN = 64 * 1024;
 
+type KeyCounts = Pick<RdbLoad, "loadedKeys" | "expiredKeys">;
+
 /** How far a file is loaded. */
-interface LoadProgress {
+export interface LoadProgress {
   readonly startedSeconds: number;
   readonly totalBytes: number;
   readonly loadedBytes: number;
@@ -57,8 +58,7 @@ export class RdbLoading {
   /** The base of that file, if it is an RDB. */
   #base: RdbLoad | undefined = undefined;
   readonly #progress: LoadingLog;
-  #lastLoadedKeys = 0;
-  #lastExpiredKeys = 0;
+  #lastCounts: KeyCounts = { loadedKeys: 0, expiredKeys: 0 };
 
   /** `onLoaded` is told when loading has ended, however it did. */
   constructor(
@@ -82,26 +82,23 @@ export class RdbLoading {
     return this.#load !== undefined || this.#logLoading !== undefined;
   }
 
-  figures(): Pick<
-    PersistenceFigures,
-    "lastExpiredKeys" | "lastLoadedKeys" | "loading"
-  > {
-    const load = this.#load;
-    const loading = this.#logLoading ?? load;
-    const startedSeconds = this.#logLoading?.startedSeconds ??
-      this.#loadStartSeconds;
-    return {
-      lastExpiredKeys: load?.expiredKeys ?? this.#lastExpiredKeys,
-      lastLoadedKeys: load?.loadedKeys ?? this.#lastLoadedKeys,
-      loading: loading === undefined ? undefined : {
-        startedSeconds,
-        isAside: this.#isAside,
-        totalBytes: loading.totalBytes,
-        loadedBytes: loading.loadedBytes,
-        usedMemoryBytes: loading.usedMemoryBytes,
-        elapsedSeconds: this.#nowSeconds() - startedSeconds,
-      },
-    };
+  /** The keys of the RDB that is being loaded, or else of the last one. */
+  get counts(): KeyCounts {
+    return this.#load ?? this.#lastCounts;
+  }
+
+  /** Undefined while nothing is being loaded. */
+  get progress(): LoadProgress | undefined {
+    if (this.#logLoading !== undefined || this.#load === undefined) {
+      return this.#logLoading;
+    }
+    const { totalBytes, loadedBytes, usedMemoryBytes } = this.#load;
+    const startedSeconds = this.#loadStartSeconds;
+    return { startedSeconds, totalBytes, loadedBytes, usedMemoryBytes };
+  }
+
+  #noteCounts({ loadedKeys, expiredKeys }: KeyCounts): void {
+    this.#lastCounts = { loadedKeys, expiredKeys };
   }
 
   #nowSeconds(): number {
@@ -171,8 +168,7 @@ export class RdbLoading {
 
   /** Clients have the data there are now, which may be the same as before. */
   end(load: RdbLoad, isChanged = true): void {
-    this.#lastLoadedKeys = load.loadedKeys;
-    this.#lastExpiredKeys = load.expiredKeys;
+    this.#noteCounts(load);
     load.close();
     this.#load = undefined;
     this.#isAside = false;
@@ -366,8 +362,7 @@ export class RdbLoading {
       }
       throw error;
     } finally {
-      this.#lastLoadedKeys = load.loadedKeys;
-      this.#lastExpiredKeys = load.expiredKeys;
+      this.#noteCounts(load);
       load.close();
     }
   }

@@ -15,7 +15,6 @@ import {
 } from "../mod.ts";
 import { PERSISTENCE_OPTIONS, type PersistenceValues } from "../options.ts";
 import type { BackgroundSnapshot } from "./background_snapshot.ts";
-import type { PersistenceFigures } from "./figures.ts";
 import type { Background, OnFixed, SnapshotWriter } from "./snapshot_writer.ts";
 
 /** How long a failed save is not tried again (Redis: CONFIG_BGSAVE_RETRY_DELAY). */
@@ -37,6 +36,10 @@ export class RdbSaving implements Saver, Medium {
   readonly isLog = false;
   /** A background save is to begin as soon as no other snapshot is in progress. */
   isScheduled = false;
+  lastSaveSeconds: number;
+  lastStatus: "ok" | "err" = "ok";
+  /** Saves that have failed in a row. */
+  failures = 0;
   readonly #server: Server;
   readonly #options: PersistenceValues;
   readonly #watermark: Watermark;
@@ -46,9 +49,6 @@ export class RdbSaving implements Saver, Medium {
   #savedChanges = 0;
   /** The same count for the data that the file has; -1 if memory was loaded from elsewhere. */
   #fileChanges = 0;
-  #lastSaveSeconds: number;
-  #lastStatus: "ok" | "err" = "ok";
-  #failures = 0;
   #lastTrySeconds = 0;
 
   constructor(
@@ -69,27 +69,11 @@ export class RdbSaving implements Saver, Medium {
         return null;
       },
     );
-    this.#lastSaveSeconds = Math.floor(server.turns.nowMs / 1000);
+    this.lastSaveSeconds = Math.floor(server.turns.nowMs / 1000);
   }
 
-  get #changesSinceSave(): number {
+  get changesSinceSave(): number {
     return this.#server.core.x.dirtyCount() - this.#savedChanges;
-  }
-
-  get lastSaveSeconds(): number {
-    return this.#lastSaveSeconds;
-  }
-
-  figures(): Pick<
-    PersistenceFigures,
-    "changesSinceSave" | "lastSaveSeconds" | "lastStatus" | "failures"
-  > {
-    return {
-      changesSinceSave: this.#changesSinceSave,
-      lastSaveSeconds: this.#lastSaveSeconds,
-      lastStatus: this.#lastStatus,
-      failures: this.#failures,
-    };
   }
 
   /** Loading has ended: what it changed does not count towards a save point. */
@@ -127,7 +111,7 @@ export class RdbSaving implements Saver, Medium {
 
   /** The error for writes after a save has failed. */
   writeRefusal(): string | undefined {
-    return this.#lastStatus === "err" &&
+    return this.lastStatus === "err" &&
         this.#options.stopWritesOnBgsaveError &&
         this.hasSavePoints
       ? MISCONF
@@ -178,14 +162,14 @@ export class RdbSaving implements Saver, Medium {
 
   #noteSaved(changes: number): void {
     this.#savedChanges = this.#fileChanges = changes;
-    this.#lastSaveSeconds = this.#nowSeconds();
+    this.lastSaveSeconds = this.#nowSeconds();
     this.#setStatus("ok");
     this.#server.stats.saves++;
   }
 
   #setStatus(status: "ok" | "err"): void {
-    this.#lastStatus = status;
-    this.#failures = status === "ok" ? 0 : this.#failures + 1;
+    this.lastStatus = status;
+    this.failures = status === "ok" ? 0 : this.failures + 1;
     this.#server.updateAdmission();
   }
 
@@ -273,9 +257,9 @@ export class RdbSaving implements Saver, Medium {
     if (!this.hasSavePoints || !watermark.isMemoryWhole) return;
     const { log } = this.#server;
     const nowSeconds = this.#nowSeconds();
-    const changes = this.#changesSinceSave;
+    const changes = this.changesSinceSave;
     // A clock that was set back must not put off the next save.
-    const mayTry = this.#lastStatus === "ok" ||
+    const mayTry = this.lastStatus === "ok" ||
       Math.abs(nowSeconds - this.#lastTrySeconds) > RETRY_SECONDS;
     if (mayTry && !watermark.isLogged && watermark.isDemanded(true)) {
       log.storage.notice("Saving, because another node relies on this copy");
@@ -285,7 +269,7 @@ export class RdbSaving implements Saver, Medium {
     for (const point of this.#options.save) {
       if (
         changes >= point.changes && mayTry &&
-        Math.abs(nowSeconds - this.#lastSaveSeconds) > point.seconds
+        Math.abs(nowSeconds - this.lastSaveSeconds) > point.seconds
       ) {
         log.storage.notice(
           `${point.changes} changes in ${point.seconds} seconds. Saving...`,

@@ -4,6 +4,7 @@ import type {
   LinkHistory,
   MasterLinkState,
   PastHistory,
+  ReplicationBacklog,
 } from "../protocol/mod.ts";
 
 /** The stream of effects that replicas read. Offsets are bytes since its beginning. */
@@ -14,14 +15,7 @@ export interface StreamFigures {
   readonly previous: PastHistory | undefined;
   readonly offset: number;
   /** The part of it that is kept, if any. */
-  readonly backlog: {
-    readonly sizeBytes: number;
-    /** Offset before its first byte. */
-    readonly start: number;
-    readonly length: number;
-    /** Memory that it takes. */
-    readonly heldBytes: number;
-  } | undefined;
+  readonly backlog: ReplicationBacklog | undefined;
 }
 
 /** Why a master counts as having lost the data of its replica. */

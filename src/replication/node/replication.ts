@@ -71,6 +71,7 @@ export class Replication implements Replicator {
   /** For the shard of a cluster that this server is a member of. */
   readonly directed: DirectedReplication;
   readonly committed: CommittedReplies;
+  readonly propagate = recordPortably;
   /** Whether a replica has to know the `FT.*` commands. */
   needsSearch: () => boolean = () => false;
   readonly #server: Server;
@@ -425,10 +426,6 @@ export class Replication implements Replicator {
 
   #countGoodReplicas(): void {
     if (this.#options.minReplicasToWrite > 0) this.#server.updateAdmission();
-  }
-
-  propagate(call: Call): void {
-    recordPortably(call);
   }
 
   isRelay(client: Client): boolean {

@@ -12,6 +12,7 @@
 
 import { assert } from "../../base/assert.ts";
 import type { Clock } from "../../base/interfaces.ts";
+import type { MasterAddress } from "./master_link.ts";
 import type { Log } from "./parts.ts";
 import type { ReplicaFigures } from "./replica.ts";
 
@@ -21,16 +22,10 @@ export type FailoverState =
   | "waiting-for-sync"
   | "failover-in-progress";
 
-/** Address that a replica is known by. */
-export interface FailoverTarget {
-  readonly host: string;
-  readonly port: number;
-}
-
 /** Options of FAILOVER. */
 export interface FailoverRequest {
   /** Undefined: the first replica that has everything. */
-  readonly target: FailoverTarget | undefined;
+  readonly target: MasterAddress | undefined;
   readonly timeoutMs: number | undefined;
   /** When the time is up, the target takes over although it lacks something. */
   readonly isForced: boolean;
@@ -46,7 +41,7 @@ export interface FailoverParts {
   /** Holds up writes, or lets them go on. */
   hold(isHeld: boolean): void;
   /** Follows the target, which is asked to become a master first. */
-  handOver(target: FailoverTarget): void;
+  handOver(target: MasterAddress): void;
   /** Takes back what was to be handed over. */
   takeBack(): void;
 }
@@ -55,7 +50,7 @@ export interface FailoverParts {
 export class Failover {
   readonly #parts: FailoverParts;
   #state: FailoverState = "no-failover";
-  #target: FailoverTarget | undefined = undefined;
+  #target: MasterAddress | undefined = undefined;
   #untilMs = Infinity;
   #isForced = false;
 
@@ -95,7 +90,7 @@ export class Failover {
     return undefined;
   }
 
-  #find({ host, port }: FailoverTarget): ReplicaFigures | undefined {
+  #find({ host, port }: MasterAddress): ReplicaFigures | undefined {
     return this.#parts.replicas.links.find((one) =>
       one.traits.listeningPort === port &&
       one.host.toLowerCase() === host.toLowerCase()
@@ -130,7 +125,7 @@ export class Failover {
     this.#handOver(target);
   }
 
-  #handOver(target: FailoverTarget): void {
+  #handOver(target: MasterAddress): void {
     this.#target = target;
     this.#state = "failover-in-progress";
     this.#parts.handOver(target);
@@ -168,6 +163,6 @@ export class Failover {
   }
 }
 
-function nameOf({ host, port }: FailoverTarget): string {
+function nameOf({ host, port }: MasterAddress): string {
   return `${host}:${port}`;
 }
