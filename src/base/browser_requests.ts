@@ -21,7 +21,7 @@ export function isAddress(name: string): boolean {
 
 /** Whether a browser says that a page of another site has made it ask. */
 export function isFromOtherSite(headers: RequestHeaders): boolean {
-  // Absent in browsers before 2023, and over HTTP from addresses other than loopback.
+  // Absent over HTTP from addresses other than loopback.
   const site = headers.get("sec-fetch-site") ?? "none";
   return site !== "same-origin" && site !== "none";
 }

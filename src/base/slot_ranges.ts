@@ -27,11 +27,7 @@ const ownedSlots = new WeakMap<SlotOwners, OwnedSlots>();
 
 /** The owners in other forms, made once for each array. */
 export function ownedSlotsOf(owners: SlotOwners): OwnedSlots {
-  const known = ownedSlots.get(owners);
-  if (known !== undefined) return known;
-  const made = makeOwnedSlots(owners);
-  ownedSlots.set(owners, made);
-  return made;
+  return ownedSlots.getOrInsertComputed(owners, makeOwnedSlots);
 }
 
 function makeOwnedSlots(owners: SlotOwners): OwnedSlots {
@@ -42,14 +38,10 @@ function makeOwnedSlots(owners: SlotOwners): OwnedSlots {
     const owner = owners[first];
     let last = first;
     while (last + 1 < owners.length && owners[last + 1] === owner) last++;
-    const place = placeOf.get(owner) ?? placeOf.size;
-    placeOf.set(owner, place);
+    const place = placeOf.getOrInsert(owner, placeOf.size);
     for (let slot = first; slot <= last; slot++) places[slot] = place;
     if (owner !== undefined) {
-      const row = { first, last };
-      const rows = ranges.get(owner);
-      if (rows === undefined) ranges.set(owner, [row]);
-      else rows.push(row);
+      ranges.getOrInsert(owner, []).push({ first, last });
     }
     first = last + 1;
   }
@@ -65,11 +57,10 @@ const rangeTexts = new WeakMap<readonly SlotRange[], string>();
 
 /** Ranges with commas between them; the text of an array is made once. */
 export function rangesText(ranges: readonly SlotRange[]): string {
-  const known = rangeTexts.get(ranges);
-  if (known !== undefined) return known;
-  const text = ranges.map(rangeText).join();
-  rangeTexts.set(ranges, text);
-  return text;
+  return rangeTexts.getOrInsertComputed(
+    ranges,
+    () => ranges.map(rangeText).join(),
+  );
 }
 
 const COMMA = 44;

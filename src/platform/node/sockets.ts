@@ -1,6 +1,6 @@
 /** Listening sockets of `node:net`, of which it is known at once whether they listen. */
 
-import net, { type ListenOptions, type Server } from "node:net";
+import net, { type Server } from "node:net";
 import process from "node:process";
 import { getSystemErrorName } from "node:util";
 import { ListenError } from "../../base/listen_error.ts";
@@ -76,7 +76,7 @@ export function listenOn(server: Server, place: Place): Promise<void> {
     : makeHandle?.(hostname, port, hostname.includes(":") ? 6 : 4);
   if (handle === undefined) {
     const options = { host: hostname, port, backlog: queued };
-    server.listen({ ...options, reusePort: isShared } as ListenOptions);
+    server.listen({ ...options, reusePort: isShared });
     // Bun binds at once, but tells why it could not only later.
     if ("bun" in process.versions && !server.listening) {
       listening.catch(() => {});
