@@ -32,6 +32,11 @@ export interface LoopCore extends RuntimeCore {
   __processTimers(nowMs: number): number;
   createTimer(callback: () => void, afterMs: number): RuntimeTimer;
   cancelTimer(timer: RuntimeTimer): void;
+  /** Runs a script with the code cache in `DENO_DIR`. Returns its value, or what it has thrown. */
+  evalContext(
+    source: string,
+    url: string,
+  ): [unknown, { thrown: unknown } | null];
 }
 
 function findCore(): LoopCore | undefined {

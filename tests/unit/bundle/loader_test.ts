@@ -76,6 +76,15 @@ Deno.test("a running program keeps its bundle when the file is replaced", async 
   assert.equal(new Loader(archive, "").load("a").m.version, 1);
 });
 
+Deno.test("a cached chunk is not taken for another build of the same length, and may throw", async () => {
+  for (const version of [1, 1, 2]) {
+    using archive = await open({ server: `{ version: ${version} }` });
+    assert.equal(new Loader(archive, "").load("server").m.version, version);
+  }
+  using archive = await open({ server: "{" });
+  assert.throws(() => new Loader(archive, "").load("server"), SyntaxError);
+});
+
 Deno.test("the line table has a row for each change of the source line", () => {
   const rows = new Uint32Array(lineTable("AAAA,EAAE,gBACA;;CCDF,E").buffer);
   assert.deepEqual([...rows], [
