@@ -46,8 +46,8 @@ export async function launchBrowser(): Promise<Browser> {
 
 export async function launchFirefox(): Promise<Browser> {
   return firefox.launch({
-    // This channel speaks WebDriver BiDi, so it needs no patched build. Playwright 1.66
-    // sends a command that Firefox ESR 153 lacks.
+    // This channel speaks WebDriver BiDi, so it needs no patched build. From 1.65 on,
+    // Playwright sends a command that Firefox ESR 153 lacks.
     channel: "moz-firefox",
     executablePath: await pathOf(FIREFOX),
     firefoxUserPrefs: FIREFOX_PREFERENCES,
