@@ -120,12 +120,12 @@ export class Core {
   /** Every export, raw. Unsigned results may arrive negative. */
   readonly x: Exports;
   /** All of the memory; replaced when the memory grows. */
-  u8: Uint8Array<ArrayBuffer>;
-  i32: Int32Array<ArrayBuffer>;
-  u32: Uint32Array<ArrayBuffer>;
-  f64: Float64Array<ArrayBuffer>;
+  u8!: Uint8Array<ArrayBuffer>;
+  i32!: Int32Array<ArrayBuffer>;
+  u32!: Uint32Array<ArrayBuffer>;
+  f64!: Float64Array<ArrayBuffer>;
   /** For words at any address. */
-  dataView: DataView<ArrayBuffer>;
+  dataView!: DataView<ArrayBuffer>;
 
   /** Whether keys are kept by slot: this is a node of a cluster. */
   readonly hasSlots: boolean;
@@ -147,14 +147,9 @@ export class Core {
     this.hasSlots = hasSlots;
     this.#memory = memory;
     this.x = x;
-    const buffer = memory.buffer as ArrayBuffer;
-    this.u8 = new Uint8Array(buffer);
-    this.i32 = new Int32Array(buffer);
-    this.u32 = new Uint32Array(buffer);
-    this.f64 = new Float64Array(buffer);
-    this.dataView = new DataView(buffer);
+    this.refreshViews();
     this.#frameWord = x.frameBaseWord() >>> 2;
-    this.kernels = kernelsOf(x, buffer);
+    this.kernels = kernelsOf(x, this.u8.buffer);
     this.kernelsEnd = this.kernels.size + 1;
   }
 

@@ -66,7 +66,14 @@ export async function backUp(
 ): Promise<void> {
   prepareBackup(files, to);
   try {
-    await fill(files, from, to, state, checksum, signal);
+    for (const { number } of state.levels.flat()) {
+      signal?.throwIfAborted();
+      const name = tableName(number);
+      await linkOrCopy(files, `${from}/${name}`, `${to}/${name}`);
+    }
+    const copied = { ...state, nextNumber: state.nextNumber + 1 };
+    const name = manifestName(state.nextNumber);
+    await writeWholeManifest(files, to, name, copied, checksum);
   } catch (error) {
     // Half a copy takes up room, and would keep another one from being made.
     clear(files, to);
@@ -83,29 +90,6 @@ function clear(files: Files, directory: string): void {
       // Why the copy failed matters more.
     }
   }
-}
-
-async function fill(
-  files: Files,
-  from: string,
-  to: string,
-  state: State,
-  checksum: Checksum,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  for (const { number } of state.levels.flat()) {
-    signal?.throwIfAborted();
-    const name = tableName(number);
-    await linkOrCopy(files, `${from}/${name}`, `${to}/${name}`);
-  }
-  const number = state.nextNumber;
-  await writeWholeManifest(
-    files,
-    to,
-    manifestName(number),
-    { ...state, nextNumber: number + 1 },
-    checksum,
-  );
 }
 
 async function linkOrCopy(

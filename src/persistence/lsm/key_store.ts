@@ -381,23 +381,9 @@ export class KeyStore implements ColdStore {
     );
   }
 
-  fetchDocument(
-    db: number,
-    keyPtr: number,
-    keyLength: number,
-    textPtr: number,
-    textLength: number,
-  ): number {
-    // Nothing may be thrown through the core, which would be left fetching:
-    // it says itself what is wrong (`fetchFailed`).
-    return this.#parts.documents.storeFetched(
-      db,
-      keyPtr,
-      keyLength,
-      textPtr,
-      textLength,
-    );
-  }
+  /** It throws nothing through the core, which would be left fetching. */
+  readonly fetchDocument: ColdStore["fetchDocument"] = (...args) =>
+    this.#parts.documents.storeFetched(...args);
 
   fetchFailed(problem: number): never {
     if (problem === 0) throw new OutOfMemory();

@@ -16,7 +16,7 @@ import {
 } from "./page_keys.ts";
 import type { LostRange } from "./salvage.ts";
 import { Scan } from "./scan.ts";
-import { NAME_AT, spaceRange } from "./spaces.ts";
+import { NAME_AT, spaceOf, spaceRange } from "./spaces.ts";
 import type { TableInfo } from "./table_info.ts";
 import { Versions } from "./versions.ts";
 
@@ -261,7 +261,7 @@ export class Losses {
   }
 
   #databaseOf(key: Uint8Array): number | undefined {
-    const space = new DataView(key.buffer, key.byteOffset).getUint32(0);
+    const space = spaceOf(key);
     return this.#plan.mark.databases.find((each) => each.space === space)
       ?.database;
   }

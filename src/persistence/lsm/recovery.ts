@@ -51,9 +51,8 @@ export function recover(
 ): Recovered {
   const names = files.readDirectory(directory);
   const current = readCurrent(files, directory);
-  const { state: found, torn } = current === null
-    ? nothing(names)
-    : readNamed(files, directory, current, checksum);
+  const { state: found, torn } = readState(files, directory, checksum) ??
+    nothing(names);
   const report = checkTables(files, directory, found);
   const held = new Set(found.levels.flat().map(({ number }) => number));
   const removed: string[] = [];
@@ -110,17 +109,7 @@ export function readState(
   checksum: Checksum,
 ): ManifestContents | null {
   const current = readCurrent(files, directory);
-  return current === null
-    ? null
-    : readNamed(files, directory, current, checksum);
-}
-
-function readNamed(
-  files: Files,
-  directory: string,
-  current: string,
-  checksum: Checksum,
-): ManifestContents {
+  if (current === null) return null;
   const path = `${directory}/${current}`;
   if (files.stat(path) === null) {
     throw new LsmCorruption(

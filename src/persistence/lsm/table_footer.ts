@@ -84,33 +84,22 @@ export function readTableFile(
 function readProperties(bytes: Uint8Array) {
   const properties = new ByteReader(bytes);
   properties.u32(); // the table's number
-  const dropsApplied = properties.u32();
-  const epochFrom = properties.u64();
-  const epochTo = properties.u64();
-  const entries = properties.u64();
-  const tombstones = properties.u64();
-  const keyBytes = properties.u64();
-  const valueBytes = properties.u64();
+  const counts = {
+    dropsApplied: properties.u32(),
+    epochFrom: properties.u64(),
+    epochTo: properties.u64(),
+    entries: properties.u64(),
+    tombstones: properties.u64(),
+    keyBytes: properties.u64(),
+    valueBytes: properties.u64(),
+  };
   properties.u32(); // data blocks
   const firstLength = properties.u32();
   const lastLength = properties.u32();
   if (bytes.length !== LSM_PROPERTIES_BYTES + firstLength + lastLength) {
     throw new RangeError("length");
   }
-  const first = bytes.slice(
-    LSM_PROPERTIES_BYTES,
-    LSM_PROPERTIES_BYTES + firstLength,
-  );
-  const last = bytes.slice(LSM_PROPERTIES_BYTES + firstLength);
-  return {
-    dropsApplied,
-    epochFrom,
-    epochTo,
-    entries,
-    tombstones,
-    keyBytes,
-    valueBytes,
-    first,
-    last,
-  };
+  const lastAt = LSM_PROPERTIES_BYTES + firstLength;
+  const first = bytes.slice(LSM_PROPERTIES_BYTES, lastAt);
+  return { ...counts, first, last: bytes.slice(lastAt) };
 }

@@ -147,6 +147,15 @@ export interface RdbLoadOptions {
 /** An RDB being loaded. Methods throw {@linkcode RdbError}, and the errors of the source. */
 export class RdbLoad {
   readonly totalBytes: number;
+  emptyKeys = 0;
+  /** Memory that the writing server used, as the file tells; 0: the file does not. */
+  usedMemoryBytes = 0;
+  /** The file says it is the base of an append-only file. */
+  isAofBase = false;
+  /** After the last step: the records of the file's ledger. */
+  ledger: readonly LedgerEntry[] = [];
+  /** The last step ended because the source has nothing yet: another is of use when it has. */
+  isWaiting = false;
   readonly #core: Core;
   readonly #options: RdbLoadOptions;
   readonly #source: RdbSource;
@@ -158,7 +167,6 @@ export class RdbLoad {
   /** Bytes of the window that are filled, and where the unread ones start. */
   #filled = 0;
   #start = 0;
-  #isWaiting = false;
   /** The window ends within a record. */
   #isPartial = false;
   #isBehindRecords = false;
@@ -170,15 +178,11 @@ export class RdbLoad {
   #offset = 0;
   #version = 0;
   #crc = 0n;
-  #emptyKeys = 0;
   #recounted = 0;
-  #usedMemoryBytes = 0;
-  #isAofBase = false;
   #emptiedJson: EmptiedJson | undefined = undefined;
   readonly #ledgerPieces: Uint8Array[] = [];
   readonly #catalogPieces: Uint8Array[] = [];
   readonly #searchData: ModuleData[] = [];
-  #ledger: readonly LedgerEntry[] = [];
   readonly #replication: {
     id: string | undefined;
     offset: number | undefined;
@@ -211,20 +215,6 @@ export class RdbLoad {
     return this.#core.x.loadedExpired();
   }
 
-  get emptyKeys(): number {
-    return this.#emptyKeys;
-  }
-
-  /** Memory that the writing server used, as the file tells; 0: the file does not. */
-  get usedMemoryBytes(): number {
-    return this.#usedMemoryBytes;
-  }
-
-  /** The file says it is the base of an append-only file. */
-  get isAofBase(): boolean {
-    return this.#isAofBase;
-  }
-
   /** Where in the history of changes the data stand, as the file tells. */
   get position(): ReplicationPosition | undefined {
     const { id, offset, db } = this.#replication;
@@ -243,20 +233,10 @@ export class RdbLoad {
     return this.#options.observerState;
   }
 
-  /** After the last step: the records of the file's ledger. */
-  get ledger(): readonly LedgerEntry[] {
-    return this.#ledger;
-  }
-
   /** After the last step: the definitions of search indexes. */
   get catalog(): SavedCatalog {
     const commands = concatenated(this.#catalogPieces);
     return { commands, moduleData: this.#searchData };
-  }
-
-  /** The last step ended because the source has nothing yet: another is of use when it has. */
-  get isWaiting(): boolean {
-    return this.#isWaiting;
   }
 
   /** Whether a long value is partly loaded. Few bytes of it may take long. */
@@ -292,7 +272,7 @@ export class RdbLoad {
   }
 
   #step(isTimeUp: () => boolean): boolean {
-    this.#isWaiting = false;
+    this.isWaiting = false;
     if (this.#version === 0 && !this.#readMagic()) return true;
     const { x } = this.#core;
     const usedBytesMax = x.memoryUsed() + x.memoryBufferMax();
@@ -339,7 +319,7 @@ export class RdbLoad {
   #endRecords(): void {
     this.#isBehindRecords = true;
     try {
-      this.#ledger = decodeLedger(concatenated(this.#ledgerPieces.splice(0)));
+      this.ledger = decodeLedger(concatenated(this.#ledgerPieces.splice(0)));
     } catch (error) {
       if (!(error instanceof LedgerCorruption)) throw error;
       throw this.#error(error.message);
@@ -435,7 +415,7 @@ export class RdbLoad {
       const head = core.view(x.loadParts(), x.loadPartsLength());
       this.#matrixHead = concatenated([head, EMPTY_STRING]);
     } else if (result === LOAD_EMPTY) {
-      if (++this.#emptyKeys > EMPTY_LOGGED_MAX) return;
+      if (++this.emptyKeys > EMPTY_LOGGED_MAX) return;
       this.#options.log("notice", `rdbLoadObject skipping empty key: ${name}`);
     } else if (result === LOAD_RECOUNTED) {
       if (++this.#recounted > RECOUNTED_LOGGED_MAX) return;
@@ -500,8 +480,8 @@ export class RdbLoad {
     } else if (name === "ctime") {
       log("verbose", `RDB created at Unix time ${value}`);
     } else if (name === "used-mem") {
-      this.#usedMemoryBytes = Number(value) || 0;
-      const megabytes = (this.#usedMemoryBytes / 1024 / 1024).toFixed(2);
+      this.usedMemoryBytes = Number(value) || 0;
+      const megabytes = (this.usedMemoryBytes / 1024 / 1024).toFixed(2);
       log("notice", `RDB memory usage when created ${megabytes} Mb`);
     } else if (name === "repl-stream-db") {
       this.#replication.db = Number(value);
@@ -510,8 +490,8 @@ export class RdbLoad {
     } else if (name === "repl-offset") {
       this.#replication.offset = Number(value);
     } else if (name === "aof-base") {
-      this.#isAofBase = value === "1";
-      if (this.#isAofBase) log("notice", "RDB is base AOF");
+      this.isAofBase = value === "1";
+      if (this.isAofBase) log("notice", "RDB is base AOF");
     }
   }
 
@@ -557,8 +537,8 @@ export class RdbLoad {
     if (this.#version < VERSION_CHECKSUM_MIN) return true;
     const crc = BigInt.asUintN(64, this.#crc);
     if (!this.#fill(CHECKSUM_BYTES)) return false;
-    this.#isWaiting = this.#compressed?.finish() === false;
-    if (this.#isWaiting) return false;
+    this.isWaiting = this.#compressed?.finish() === false;
+    if (this.isWaiting) return false;
     const bytes = this.#core.bytes(this.#window + this.#start, CHECKSUM_BYTES);
     const stated = new DataView(bytes.buffer).getBigUint64(0, true);
     this.#start += CHECKSUM_BYTES;
@@ -625,8 +605,8 @@ export class RdbLoad {
       }
       this.#filled += read;
     }
-    this.#isWaiting = this.#unread.length < bytes;
-    return !this.#isWaiting;
+    this.isWaiting = this.#unread.length < bytes;
+    return !this.isWaiting;
   }
 
   /** The window doubles, but hardly beyond what a long string needs. */
