@@ -213,7 +213,6 @@ export const NOTES = {
     })),
   ],
   "docs/operating/monitoring.md": [{ at: "curl", varies: /\d+/g }],
-  "docs/operating/persistence.md": [{ at: "INFO", eventually: true }],
   "docs/operating/replication.md": [{ at: "INFO", eventually: true }],
   "docs/operating/security.md": [{
     at: "--tls",
