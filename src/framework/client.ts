@@ -73,8 +73,6 @@ export interface BlockOptions {
   readonly timeoutMs: number;
   /** Replies what the command replies when the time is up. */
   readonly onTimeout: (reply: Reply) => void;
-  /** The command puts the element that it takes into another key. */
-  readonly isMove?: boolean;
   /** A key that is deleted, or becomes another type, wakes the command, too. */
   readonly wakeOnDelete?: boolean;
   /**

@@ -82,12 +82,5 @@ export function waitToPop(
 
 /** Blocks like `waitToPop`, for the source of a move at argument 1. */
 export function waitToMove(call: Call, type: number, timeoutMs: number): void {
-  if (!call.canBlock) return call.reply.nullArray();
-  call.services.blocking.block(call, {
-    keys: [1],
-    type,
-    isMove: true,
-    timeoutMs,
-    onTimeout: replyNullArray,
-  });
+  waitToPop(call, type, { firstKey: 1, keyCount: 1 }, timeoutMs);
 }
