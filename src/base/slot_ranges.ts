@@ -100,3 +100,32 @@ function parseSlot(text: string, start: number) {
   }
   return { slot, digits };
 }
+
+/** Slots as ranges, which are in order and do not touch. */
+export function rangesOf(slots: Iterable<number>): readonly SlotRange[] {
+  const sorted = [...slots].sort((one, other) => one - other);
+  const ranges: { first: number; last: number }[] = [];
+  for (const slot of sorted) {
+    const range = ranges.at(-1);
+    if (range?.last === slot - 1) range.last = slot;
+    else ranges.push({ first: slot, last: slot });
+  }
+  return ranges;
+}
+
+/** The slots of ranges, one by one. */
+export function slotsOf(ranges: readonly SlotRange[]): number[] {
+  return ranges.flatMap(({ first, last }) =>
+    Array.from({ length: last - first + 1 }, (_, index) => first + index)
+  );
+}
+
+/** Slots as ranges with commas between them. */
+export function slotsText(slots: Iterable<number>): string {
+  return rangesText(rangesOf(slots));
+}
+
+/** The slots of a text of {@linkcode slotsText}; none if it is corrupt. */
+export function parseSlots(text: string): number[] {
+  return slotsOf(parseRanges(text) ?? []);
+}

@@ -10,3 +10,8 @@ export function jsonObject<Shape = Record<string, unknown>>(
     return {};
   }
 }
+
+/** Whether a member is a whole number from 0 up. */
+export function isCount(value: unknown): value is number {
+  return Number.isSafeInteger(value) && Number(value) >= 0;
+}

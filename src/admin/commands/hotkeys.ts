@@ -4,7 +4,7 @@
  * without one GET tells what `hotkeys-top-k` asks for, as in Valkey 9.2.
  */
 
-import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
+import { rangesOf, SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type {
   HotKeyOptions,
   HotKeySession,
@@ -361,15 +361,4 @@ function replySession(
   };
   if (hasCpu) replyKeys("by-cpu-time-us", session.byCpu.top(count));
   if (hasNet) replyKeys("by-net-bytes", session.byNet.top(count));
-}
-
-/** Slots that follow each other, as first and last. */
-function rangesOf(slots: ReadonlySet<number>): SlotRange[] {
-  const ranges: { first: number; last: number }[] = [];
-  for (const slot of [...slots].sort((a, b) => a - b)) {
-    const range = ranges.at(-1);
-    if (range?.last === slot - 1) range.last = slot;
-    else ranges.push({ first: slot, last: slot });
-  }
-  return ranges;
 }

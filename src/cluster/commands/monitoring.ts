@@ -1,10 +1,9 @@
 /** The cluster's section of INFO, its metrics, and its answer to `/readyz`. */
 
-import { rangesText } from "../../base/slot_ranges.ts";
+import { slotsText } from "../../base/slot_ranges.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 import { optionsOf } from "../options.ts";
-import { rangesOf } from "../slot_migration/node/move_tasks.ts";
 
 /** `# Cluster` */
 export function clusterLines(node: ClusterNode | undefined): string[] {
@@ -33,16 +32,18 @@ function consistencyLines(
   { checker, replicaCheck, shard }: ClusterNode,
 ): string[] {
   const { comparison } = checker;
-  const textOf = (slots: Iterable<number> = []): string =>
-    rangesText(rangesOf([...slots].sort((one, other) => one - other)));
   return [
     ...shard.problem === undefined
       ? []
       : [`cluster_shard_problem:${shard.problem}`],
     `cluster_node_inconsistent:${Number(shard.isInconsistent)}`,
-    `cluster_compare_differing_slots:${textOf(replicaCheck.differingSlots)}`,
-    `cluster_compare_outvoted_slots:${textOf(comparison?.outvotedSlots)}`,
-    `cluster_compare_skipped_slots:${textOf(comparison?.skippedSlots)}`,
+    `cluster_compare_differing_slots:${slotsText(replicaCheck.differingSlots)}`,
+    `cluster_compare_outvoted_slots:${
+      slotsText(comparison?.outvotedSlots ?? [])
+    }`,
+    `cluster_compare_skipped_slots:${
+      slotsText(comparison?.skippedSlots ?? [])
+    }`,
     `cluster_compare_replicas:${comparison?.replicas.size ?? 0}`,
     `cluster_compare_pending_slots:${checker.pendingSlots}`,
     `cluster_compare_passes:${checker.passes}`,

@@ -4,7 +4,7 @@
  * gives them away).
  */
 
-import type { SlotRange } from "../../base/slot_ranges.ts";
+import { rangesOf, type SlotRange, slotsOf } from "../../base/slot_ranges.ts";
 import type { ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
@@ -20,7 +20,11 @@ import {
 import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
 import { allDatabases } from "../../framework/database_positions.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
-import type { MoveState, MoveTask } from "../slot_migration/node/move_tasks.ts";
+import {
+  hasEnded,
+  type MoveState,
+  type MoveTask,
+} from "../slot_migration/node/move_tasks.ts";
 
 /** `CLUSTER MIGRATION` */
 export const clusterMigration: CommandSpec = {
@@ -96,9 +100,6 @@ export const clusterCancelslotmigrations: CommandSpec = {
   handler: inCluster(cancelslotmigrationsHandler),
 };
 
-const ENDED: readonly MoveState[] = ["moved", "cancelled", "failed"];
-const isUnderWay = ({ state }: MoveTask) => !ENDED.includes(state);
-
 const rangesText = (ranges: readonly SlotRange[]) =>
   ranges.map(({ first, last }) => `${first}-${last}`).join(" ");
 
@@ -148,16 +149,7 @@ function readRanges(call: Call): readonly SlotRange[] | string {
       slots.add(slot);
     }
   }
-  return joined(given);
-}
-
-function joined(ranges: readonly SlotRange[]): readonly SlotRange[] {
-  const sorted = [...ranges].sort((one, other) => one.first - other.first);
-  return sorted.reduce<SlotRange[]>((done, range) => {
-    const before = done.at(-1);
-    if (before?.last !== range.first - 1) return [...done, range];
-    return [...done.slice(0, -1), { first: before.first, last: range.last }];
-  }, []);
+  return rangesOf(slots);
 }
 
 /** Why slots cannot come here, looked for in the order of Redis. */
@@ -171,7 +163,7 @@ function importProblem(
     return "all slot states must be STABLE to start a slot migration task.";
   }
   const arriving = moves.tasks.filter((task) =>
-    task.direction === "here" && isUnderWay(task)
+    task.direction === "here" && !hasEnded(task)
   );
   let source: ShardView | undefined = undefined;
   for (const { first, last } of ranges) {
@@ -214,7 +206,7 @@ function chosenTasks(
 }
 
 function cancelHandler(call: Call, cluster: ClusterNode): void {
-  const tasks = chosenTasks(call, cluster)?.filter(isUnderWay);
+  const tasks = chosenTasks(call, cluster)?.filter((task) => !hasEnded(task));
   if (tasks === undefined) return;
   cluster.moves.cancel(call, tasks, ({ reply }, count) => reply.integer(count));
 }
@@ -294,7 +286,9 @@ function migrateslotsHandler(call: Call, cluster: ClusterNode): void {
     groups.push(read.group);
     index = read.next;
   }
-  for (const { ranges, to } of groups) moves.give(joined(ranges), to);
+  for (const { ranges, to } of groups) {
+    moves.give(rangesOf(slotsOf(ranges)), to);
+  }
   call.reply.ok();
 }
 
@@ -405,7 +399,7 @@ function cancelslotmigrationsHandler(
   { moves }: ClusterNode,
 ): void {
   const tasks = moves.tasks.filter((task) =>
-    task.direction === "elsewhere" && isUnderWay(task)
+    task.direction === "elsewhere" && !hasEnded(task)
   );
   if (tasks.length === 0) call.reply.error("ERR No migrations ongoing");
   else moves.cancel(call, tasks, ({ reply }) => reply.ok());

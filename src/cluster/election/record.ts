@@ -7,7 +7,7 @@
  *      "journal":"…","recovery":{"floor":{"offset":90,"epoch":3},"gaps":[…]}}
  */
 
-import { jsonObject } from "../json_object.ts";
+import { isCount, jsonObject } from "../json_object.ts";
 import type { Position } from "./epochs.ts";
 
 /** One start of a node's program; its run number is no other's. */
@@ -166,10 +166,6 @@ function isRecovery(value: unknown): boolean {
 function isPosition(value: unknown): boolean {
   const { offset, epoch } = Object(value);
   return isCount(offset) && isCount(epoch);
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
 function hasTexts(value: unknown, ...names: readonly string[]): boolean {

@@ -15,6 +15,7 @@ import { decodeText } from "../../base/byte_string.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../election/held_copy.ts";
+import { isCount } from "../json_object.ts";
 import { parseChecked, withCheck } from "./checked_json.ts";
 import { replaceFile } from "../../base/replace_file.ts";
 
@@ -113,8 +114,4 @@ function parse(text: string): ShardNotes | undefined {
     ...content.isInconsistent === true && { isInconsistent: true },
     endOffset: isCount(endOffset) ? endOffset : undefined,
   };
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
 }

@@ -5,10 +5,10 @@
  * 0.2.0 has written may name such slots in a key of their own.
  */
 
+import { parseSlots, slotsText } from "../../../base/slot_ranges.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import { leftOversKey } from "../../topology/store_keys.ts";
-import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 
@@ -84,7 +84,7 @@ export class LeftOvers {
     const gone = new Set(slots);
     while (!this.#isClosed && !this.#stored.isDisjointFrom(gone)) {
       const key = leftOversKey(this.#node.view.myShard.id);
-      const value = slotsText([...this.#stored.difference(gone)]) || null;
+      const value = slotsText(this.#stored.difference(gone)) || null;
       try {
         await mirror.swap([{ key, revision: mirror.revisionOf(key), value }]);
       } catch (error) {

@@ -8,14 +8,14 @@
 import { sleep } from "../../../base/sleep.ts";
 import { jsonObject } from "../../json_object.ts";
 import { inTime } from "../../metadata_store/confirmation.ts";
-import { parseRanges, rangesText } from "../../../base/slot_ranges.ts";
-import type { ShardView } from "../../topology/view.ts";
 import {
-  type MoveTasks,
-  NO_LONGER_MASTER,
+  parseRanges,
   rangesOf,
   slotsOf,
-} from "./move_tasks.ts";
+  slotsText,
+} from "../../../base/slot_ranges.ts";
+import type { ShardView } from "../../topology/view.ts";
+import { type MoveTasks, NO_LONGER_MASTER } from "./move_tasks.ts";
 import { StoredOrders } from "./stored_orders.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 
@@ -37,8 +37,7 @@ const RETRY_MS = 500;
 const RECORD_MS_MAX = 5000;
 
 export function orderText({ move, slots, to }: ImportOrder): string {
-  const ranges = rangesText(rangesOf(slots));
-  return JSON.stringify({ move, slots: ranges, to });
+  return JSON.stringify({ move, slots: slotsText(slots), to });
 }
 
 /** Undefined if it is none. */

@@ -1,11 +1,7 @@
 /** Moves of slots that this node takes part in, or has a while ago, as operators see them. */
 
 import { MOVES_REMEMBERED } from "../../../base/limits.ts";
-import {
-  parseRanges,
-  rangesText,
-  type SlotRange,
-} from "../../../base/slot_ranges.ts";
+import type { SlotRange } from "../../../base/slot_ranges.ts";
 import type { MoveAction } from "../events.ts";
 
 /**
@@ -173,32 +169,4 @@ export class MoveTasks {
         return;
     }
   }
-}
-
-/** Slots as ranges, which are in order and do not touch. */
-export function rangesOf(slots: readonly number[]): readonly SlotRange[] {
-  const sorted = [...slots].sort((one, other) => one - other);
-  const ranges: { first: number; last: number }[] = [];
-  for (const slot of sorted) {
-    const range = ranges.at(-1);
-    if (range?.last === slot - 1) range.last = slot;
-    else ranges.push({ first: slot, last: slot });
-  }
-  return ranges;
-}
-
-export function slotsOf(ranges: readonly SlotRange[]): number[] {
-  return ranges.flatMap(({ first, last }) =>
-    Array.from({ length: last - first + 1 }, (_, index) => first + index)
-  );
-}
-
-/** Slots as ranges with commas between them. */
-export function slotsText(slots: readonly number[]): string {
-  return rangesText(rangesOf(slots));
-}
-
-/** The slots of a text of {@linkcode slotsText}; none if it is corrupt. */
-export function parseSlots(text: string): number[] {
-  return slotsOf(parseRanges(text) ?? []);
 }

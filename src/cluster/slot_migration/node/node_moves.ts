@@ -10,7 +10,11 @@ import {
   inTime,
   UNCONFIRMED_CHANGE,
 } from "../../metadata_store/confirmation.ts";
-import type { SlotRange } from "../../../base/slot_ranges.ts";
+import {
+  rangesOf,
+  type SlotRange,
+  slotsOf,
+} from "../../../base/slot_ranges.ts";
 import type { ClusterView, ShardView } from "../../topology/view.ts";
 import type { Call } from "../../../framework/call.ts";
 import { UnfinishedCommand } from "../../../server/clients/unfinished_command.ts";
@@ -27,8 +31,6 @@ import {
   type MoveStep,
   type MoveTask,
   MoveTasks,
-  rangesOf,
-  slotsOf,
 } from "./move_tasks.ts";
 import { SLOTS_FLOW } from "./outgoing_copy.ts";
 import { RemovalPermits } from "./removal_permits.ts";

@@ -4,11 +4,11 @@
  * the owner is asked: it alone knows whether its journal has given the slot away.
  */
 
+import { parseSlots, slotsText } from "../../../base/slot_ranges.ts";
 import { sleep } from "../../../base/sleep.ts";
 import type { Attempt } from "../messages.ts";
 import { migrationTarget } from "../../topology/generations.ts";
 import { isElsewhere } from "../../topology/view.ts";
-import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 
 /** The slots that this node is copying to a shard, except with this attempt. */

@@ -8,6 +8,7 @@
  * Commands for a slot wait while the journal and the document disagree about it.
  */
 
+import { parseSlots, slotsText } from "../../../base/slot_ranges.ts";
 import { recordText } from "../../election/record.ts";
 import { StoreError } from "../../metadata_store/store.ts";
 import {
@@ -26,7 +27,6 @@ import {
 } from "../../topology/generations.ts";
 import { newerFormatOf } from "../../topology/formats.ts";
 import { shardKey } from "../../topology/store_keys.ts";
-import { parseSlots, slotsText } from "./move_tasks.ts";
 import type { Routing } from "../../node/routing.ts";
 import type { ViewTracker } from "../../node/view_tracker.ts";
 import type { LedShard, NodeShard } from "../../node/node_shard.ts";
