@@ -18,7 +18,7 @@ import { Workspace } from "./workspace";
 
 /**
  * An occurrence of a term as the host writes it, followed by the term and padding to four
- * bytes. A term's positions must ascend. A tag has a frequency of 0 and no position.
+ * bytes. A term's positions must ascend. The position 0 with the frequency 0, as of a tag, is none.
  */
 @unmanaged
 export class Occurrence {
@@ -146,7 +146,7 @@ function addToken(occurrence: Occurrence): bool {
   if (!term) return false;
   const group = groupOf(term);
   group.mask |= occurrence.mask;
-  if (occurrence.frequency == 0) return true;
+  if ((occurrence.frequency | occurrence.position) == 0) return true;
   const token = changetype<Token>(draft.nextToken);
   draft.nextToken += offsetof<Token>();
   token.position = max(occurrence.position, group.tokenCount == 0 ? 0 : group.lastToken.position);
@@ -210,7 +210,7 @@ function append(group: Group): bool {
   let token = group.lastToken;
   for (let i = group.tokenCount; i != 0; token = token.previous) setWord(draft.positions, --i, token.position);
   posting.doc = draft.doc;
-  posting.frequency = max<u32>(group.frequency, 1);
+  posting.frequency = max<u32>(group.frequency, max<u32>(group.tokenCount, 1));
   posting.mask = group.mask;
   posting.positionCount = group.tokenCount;
   posting.positions = draft.positions;

@@ -66,6 +66,53 @@ serverTest("each operand matches a word of its own", async (server) => {
   }
 });
 
+for (const padding of [0, 30]) {
+  serverTest(
+    `only words in an operand's fields are near, behind ${padding} other fields`,
+    async (server) => {
+      const names = ["t", "u", "v", "w"];
+      const unused = Array.from({ length: padding }, (_, at) => `f${at}`);
+      const schema = [...unused, ...names].map((name) => `${name} TEXT NOSTEM`);
+      await run(server, `FT.CREATE i SCHEMA ${schema.join(" ")}`);
+      const random = new Random(2);
+      const documents = new Map<string, string[][]>();
+      // Enough for the words to have both a block of postings and a tail.
+      for (let i = 0; i < 220; i++) {
+        const texts = names.map(() => random.some(5, () => random.pick(WORDS)));
+        documents.set(`k${i}`, texts);
+        const pairs = names.flatMap((name, at) => [name, texts[at].join(" ")]);
+        await server.call("HSET", `k${i}`, ...pairs);
+      }
+      for (let i = 0; i < scaled(120); i++) {
+        const fields = [random.pick(names), ...random.some(1, () => "v")];
+        const isPhrase = random.below(2) === 0;
+        const operands = Array.from({ length: 2 + random.below(2) }, () => {
+          const word = random.pick(WORDS);
+          return isPhrase ? { text: word, words: [word] } : operandOf(random);
+        });
+        const slop = isPhrase ? 0 : random.below(3);
+        const isInOrder = isPhrase || random.below(2) === 0;
+        const words = operands.map(({ text }) => text).join(" ");
+        const near = isPhrase
+          ? `"${words}"`
+          : `((${words})=>{$slop: ${slop}; $inorder: ${isInOrder}})`;
+        const [query, ...options] = random.below(2) === 0
+          ? [`@${fields.join("|")}:${near}`]
+          : [near, "INFIELDS", fields.length, ...fields];
+        options.push("DIALECT", 2, "NOCONTENT", "LIMIT", 0, 1000);
+        const [, ...keys] = await run(server, "FT.SEARCH i", query, ...options);
+        const expected = [...documents.keys()].filter((key) => {
+          const text = documents.get(key)!.flatMap((words, at) =>
+            fields.includes(names[at]) ? words : words.map(() => "other")
+          );
+          return matches(text, operands, slop, isInOrder);
+        });
+        assert.deepEqual(keys.sort(), expected.sort(), `${query} ${options}`);
+      }
+    },
+  );
+}
+
 serverTest("a search for too many equal words is refused", async (server) => {
   await run(server, "FT.CREATE i SCHEMA t TEXT NOSTEM");
   await server.call("HSET", "k", "t", "aax ".repeat(1000));

@@ -75,6 +75,8 @@ export class TermNode extends Node {
   nextDoc: u32;
   /** Up to this many candidates in a window are looked up one by one. */
   probesMax: u32;
+  /** The term that tells the fields of positions (`proximity.ts`), or null if they do not matter. It has no parent. */
+  fieldStarts: TermNode;
 
   @inline get cursor(): Cursor {
     return changetype<Cursor>(changetype<u32>(this) + offsetof<TermNode>());
@@ -87,6 +89,11 @@ export class TermNode extends Node {
   /** Whether a loaded posting is in one of the node's fields. */
   @inline isInFields(posting: u32): bool {
     return this.fieldMask == u32.MAX_VALUE || (this.cursor.maskAt(posting) & this.fieldMask) != 0;
+  }
+
+  /** Whether the current posting has positions in other fields, which must not count as near. */
+  @inline get hasForeignPositions(): bool {
+    return changetype<u32>(this.fieldStarts) != 0 && (this.cursor.maskAt(this.cursor.at) & ~this.fieldMask) != 0;
   }
 }
 
@@ -220,11 +227,12 @@ export function planAddChild(parentAddress: u32, childAddress: u32): void {
 }
 
 /** The documents that have the term in the input in one of the fields of a mask. */
-export function planTerm(query: u32, weight: f64, length: u32, fieldMask: u32, estimate: u32): u32 {
+export function planTerm(query: u32, weight: f64, length: u32, fieldMask: u32, estimate: u32, fieldStarts: u32): u32 {
   const address = newNode(query, PLAN_TERM, weight, offsetof<TermNode>() + CURSOR_BYTES + length);
   if (address == 0) return 0;
   const node = changetype<TermNode>(address);
   node.fieldMask = fieldMask;
+  node.fieldStarts = changetype<TermNode>(fieldStarts);
   node.textLength = length;
   node.estimate = estimate;
   memory.copy(node.text, changetype<Query>(query).workspace.input, length);

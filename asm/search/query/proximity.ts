@@ -3,6 +3,10 @@
  * for the scorers that favor near words. A compound node has the positions of all its
  * children that match. Children without positions, such as tags, are ignored.
  *
+ * Positions count through all fields, and a posting has one mask for all of its positions. A
+ * document with words in several fields therefore has a posting of *field starts*: its mask
+ * has those fields, and its positions are the first of each but the lowest.
+ *
  *   scratch: | Run, one per child with positions | the positions of the runs |
  */
 import { sortWords, wordAt } from "../arrays";
@@ -39,18 +43,43 @@ function runAt(scratch: u32, index: u32): Run {
 }
 
 /** Writes the positions of a node at the offset `end` of the scratch area, and returns their end. */
-function gather(query: Query, node: Node, offset: u32, end: u32): u32 {
-  if (node.kind != PLAN_TERM) return gatherChildren(query, node, offset, end);
-  const cursor = changetype<TermNode>(node).cursor;
+function gather(query: Query, node: Node, offset: u32, end: u32, checksFields: bool): u32 {
+  if (node.kind != PLAN_TERM) return gatherChildren(query, node, offset, end, checksFields);
+  const term = changetype<TermNode>(node);
+  const cursor = term.cursor;
   cursor.seek(query.base + offset);
   const count = cursor.positionCountAt(cursor.at);
   if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
   cursor.readPositions(cursor.at, query.workspace.scratch + end);
   addEffort(8 + count);
+  if (checksFields && term.hasForeignPositions) return keepInFields(query, term, offset, end, end + (count << 2));
   return end + (count << 2);
 }
 
-function gatherChildren(query: Query, node: Node, offset: u32, end: u32): u32 {
+/** Keeps those of a term's positions between two offsets of the scratch area that are in its fields, and returns their end. */
+function keepInFields(query: Query, term: TermNode, offset: u32, start: u32, end: u32): u32 {
+  const cursor = term.fieldStarts.cursor;
+  if (term.fieldStarts.nextDoc == u32.MAX_VALUE || !cursor.seek(query.base + offset)) return end;
+  const count = cursor.positionCountAt(cursor.at);
+  if (!reserve(query, <u64>end + (<u64>count << 2))) return end;
+  const scratch = query.workspace.scratch;
+  cursor.readPositions(cursor.at, scratch + end);
+  addEffort(8 + count);
+  // The lowest of these is the field of the current position.
+  let fields = cursor.maskAt(cursor.at);
+  let passed: u32 = 0;
+  let kept = start;
+  for (let at = start; at < end; at += 4) {
+    const position = load<u32>(scratch + at);
+    for (; passed < count && wordAt(scratch + end, passed) <= position; passed++) fields &= fields - 1;
+    if ((fields & -fields & term.fieldMask) == 0) continue;
+    store<u32>(scratch + kept, position);
+    kept += 4;
+  }
+  return kept;
+}
+
+function gatherChildren(query: Query, node: Node, offset: u32, end: u32, checksFields: bool): u32 {
   if (node.kind == PLAN_NOT) return end;
   const start = end;
   let isSorted = true;
@@ -58,7 +87,7 @@ function gatherChildren(query: Query, node: Node, offset: u32, end: u32): u32 {
     addEffort(1);
     if (!child.has(offset)) continue;
     const previousEnd = end;
-    end = gather(query, child, offset, end);
+    end = gather(query, child, offset, end, checksFields);
     if (previousEnd != start && end != previousEnd) isSorted = false;
   }
   if (!isSorted) sortWords(query.workspace.scratch + start, end - start >> 2);
@@ -76,14 +105,14 @@ function reserve(query: Query, bytes: u64): bool {
 }
 
 /** Fills in the runs of a node's children, and returns their number. */
-function gatherRuns(query: Query, node: Node, offset: u32): u32 {
+function gatherRuns(query: Query, node: Node, offset: u32, checksFields: bool): u32 {
   let end = node.childCount * <u32>offsetof<Run>();
   if (!reserve(query, end)) return 0;
   let count: u32 = 0;
   for (let child = node.firstChild; child; child = child.nextSibling) {
     if (!child.has(offset)) continue;
     const start = end;
-    end = gather(query, child, offset, end);
+    end = gather(query, child, offset, end, checksFields);
     if (end == start) continue;
     const run = runAt(query.workspace.scratch, count++);
     run.at = start;
@@ -94,7 +123,7 @@ function gatherRuns(query: Query, node: Node, offset: u32): u32 {
 
 /** Whether the children of an intersection are near enough in the document at this offset. */
 export function isWithinSlop(query: Query, node: Node, offset: u32): bool {
-  const count = gatherRuns(query, node, offset);
+  const count = gatherRuns(query, node, offset, true);
   if (count < 2) return true;
   const spanMax = <u64>node.slop + count - 1;
   const scratch = query.workspace.scratch;
@@ -126,9 +155,13 @@ export function matchOrderedPair(query: Query, node: Node): bool {
 
 /** `isWithinSlop` for an ordered pair whose cursors are at the document. */
 export function isPairWithinSlop(query: Query, node: Node, offset: u32): bool {
-  const left = changetype<TermNode>(node.firstChild).cursor;
-  const right = changetype<TermNode>(node.lastChild).cursor;
-  return left.block && right.block ? followsWithin(left, right, <u32>node.slop + 1) : isWithinSlop(query, node, offset);
+  const left = changetype<TermNode>(node.firstChild);
+  const right = changetype<TermNode>(node.lastChild);
+  if (left.cursor.block && right.cursor.block) {
+    if (!followsWithin(left.cursor, right.cursor, <u32>node.slop + 1)) return false;
+    if (!left.hasForeignPositions && !right.hasForeignPositions) return true;
+  }
+  return isWithinSlop(query, node, offset);
 }
 
 /** `hasOrderedSpan` for the current postings of two blocks, whose positions are read in place. */
@@ -256,7 +289,7 @@ export function distancePenalty(query: Query, offset: u32): f64 {
   let matchCount: u32 = 0;
   for (let child = root.firstChild; child; child = child.nextSibling) matchCount += <u32>child.has(offset);
   if (matchCount < 2) return 1;
-  const count = gatherRuns(query, root, offset);
+  const count = gatherRuns(query, root, offset, false);
   const scratch = query.workspace.scratch;
   let sum: f64 = 0;
   for (let i: u32 = 1; i < count; i++) {

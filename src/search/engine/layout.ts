@@ -6,6 +6,7 @@
  *   01 GG  their stems, sounds and synonyms, which no pattern may match
  *   02 00  the positions of missing fields, in decimal
  *   02 01  the keys
+ *   02 02  GG, the starts of that group's fields (asm/search/query/proximity.ts)
  *   03 00 + position  the tags of a field
  */
 
@@ -18,6 +19,7 @@ const WORDS = "\x00";
 const MARKED_WORDS = "\x01";
 const MISSING = "\x02\x00";
 export const KEYS = "\x02\x01";
+const FIELD_STARTS = "\x02\x02";
 const FIRST_TAG_NAMESPACE = 0x300;
 
 export const SCORE_COLUMN = 0;
@@ -51,6 +53,11 @@ export function tagNamespace(field: Field): string {
 
 export function missingTerm(field: Field): string {
   return MISSING + field.position;
+}
+
+/** The term that has the field starts for a namespace of `words` or `markedWords`. */
+export function fieldStartsTerm(namespace: string): string {
+  return FIELD_STARTS + namespace[1];
 }
 
 export class Layout {

@@ -25,6 +25,7 @@ import type { Work } from "../../base/work.ts";
 import type { Scorer } from "./interfaces.ts";
 import {
   ALL_FIELDS,
+  fieldStartsTerm,
   isMarked,
   type Layout,
   missingTerm,
@@ -118,6 +119,10 @@ export class Planner {
   readonly #x: Store["x"];
   readonly #query: number;
   readonly #scorer: Scorer | undefined;
+  /** The nodes of the terms of field starts. */
+  readonly #fieldStarts = new Map<string, number>();
+  /** The intersections that compare positions, above the node being built. */
+  #proximityDepth = 0;
   #nodeCount = 0;
   #nextYield = 8;
 
@@ -218,11 +223,14 @@ export class Planner {
   }
 
   *#intersection({ children, weight, slop, isInOrder }: AndNode): Work<number> {
-    const node = yield* this.#parent(PLAN_AND, weight, children);
-    if (slop !== undefined || isInOrder) {
-      const most = Math.min(slop ?? SLOP_MAX, SLOP_MAX);
-      this.#x.planProximity(node, most, isInOrder);
+    if (slop === undefined && !isInOrder) {
+      return yield* this.#parent(PLAN_AND, weight, children);
     }
+    this.#proximityDepth++;
+    const node = yield* this.#parent(PLAN_AND, weight, children);
+    this.#proximityDepth--;
+    const most = Math.min(slop ?? SLOP_MAX, SLOP_MAX);
+    this.#x.planProximity(node, most, isInOrder);
     return node;
   }
 
@@ -285,10 +293,23 @@ export class Planner {
     if (this.#scorer !== undefined) {
       weight *= inverseFrequency(this.#scorer, view.documentCount, count);
     }
+    const starts = mask !== ALL_FIELDS && this.#proximityDepth > 0
+      ? this.#fieldStartsOf(namespace)
+      : 0;
     const bytes = store.write(namespace, text);
     return this.#counted(
-      this.#x.planTerm(this.#query, weight, bytes, mask, count),
+      this.#x.planTerm(this.#query, weight, bytes, mask, count, starts),
     );
+  }
+
+  #fieldStartsOf(namespace: string): number {
+    const term = fieldStartsTerm(namespace);
+    return this.#fieldStarts.getOrInsertComputed(term, () => {
+      const bytes = this.#store.write(term, "");
+      return this.#counted(
+        this.#x.planTerm(this.#query, 0, bytes, ALL_FIELDS, 0, 0),
+      );
+    });
   }
 
   /** BM25STD gives numbers and points no score. */

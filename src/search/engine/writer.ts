@@ -8,6 +8,7 @@ import {
 import { type Field, omits } from "../model/schema.ts";
 import {
   BOUND_COUNT,
+  fieldStartsTerm,
   isMarked,
   KEYS,
   missingTerm,
@@ -82,6 +83,7 @@ export function putDocument(
     const batch = new TokenBatch(store);
     let length = 0;
     for (const text of document.texts) length += putText(store, batch, text);
+    putFieldStarts(store, batch, document.texts);
     putTags(store, batch, document);
     batch.flush();
     putColumns(store, document);
@@ -159,6 +161,24 @@ function putText(
     batch.add(isMarked(term) ? markedWords : words, term, 1, sum, mask)
   );
   return length;
+}
+
+/** Tells the fields of the positions, if there are words in several. */
+function putFieldStarts(
+  { schema, layout }: Store,
+  batch: TokenBatch,
+  texts: readonly TextValue[],
+): void {
+  if (omits(schema, "NOOFFSETS") || omits(schema, "NOFIELDS")) return;
+  const filled = texts.filter(({ terms }) => terms.length > 0);
+  if (filled.length < 2) return;
+  let previousWords = "";
+  for (const { field, positions } of filled) {
+    const { words, mask } = layout.textScopes[field.position];
+    const start = words === previousWords ? positions[0] : 0;
+    batch.add(fieldStartsTerm(words), "", start, 0, mask);
+    previousWords = words;
+  }
 }
 
 /** Adds the tags, and a term for each missing field. */

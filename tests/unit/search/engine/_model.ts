@@ -220,7 +220,11 @@ export class Model {
     ).sort(([a], [b]) => a < b ? -1 : 1);
     if (found.length === 0) return undefined;
     const [term, { frequency, positions: scored }] = found[0];
-    const positions = found.flatMap(([, each]) => each.positions);
+    const positions = found.flatMap(([, each]) =>
+      each.positions.filter((_, at) =>
+        fields?.includes(each.fields[at]) ?? true
+      )
+    );
     return {
       score: this.#leaf(entry, frequency, this.#counts.get(term)),
       scored,

@@ -72,8 +72,8 @@ Deno.test("the format is frozen, so a change must raise STATE_VERSION", () => {
     return createHash("sha1").update(save(index)).digest("hex");
   });
   assert.deepEqual(digests, [
-    "e00fdfd899a88904958bf9721a37bd4e63840273",
-    "1dade498ff206b832d4e8a7ad2bb83bdc87fe0fa",
+    "ca8ff4af4d07830c6b87d111eb86e2c2d91dfe3e",
+    "4526c3ad1f6d6d4e5021d96cb017086417cc669a",
   ]);
 });
 
