@@ -93,7 +93,7 @@ export class LibraryLoader {
   load(
     code: Uint8Array<ArrayBuffer>,
     timeoutMs: number,
-    mayBeNamed: (name: string) => string | undefined,
+    isFree: (name: string) => boolean,
   ): Library | Problem {
     const header = libraryHeader(code);
     if ("error" in header) return header;
@@ -102,8 +102,7 @@ export class LibraryLoader {
     if (lowerCase(engine) !== "lua") {
       return { error: `Engine '${engine}' not found` };
     }
-    const problem = mayBeNamed(name);
-    if (problem !== undefined) return { error: problem };
+    if (!isFree(name)) return { error: `Library '${name}' already exists` };
     const functions = new Map<string, LibraryFunction>();
     const luaCode = code.subarray(codeStart);
     this.#registering = { code: luaCode, functions };

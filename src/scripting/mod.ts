@@ -22,7 +22,6 @@ export {
   NO_WRITES,
 } from "./flags.ts";
 export { Libraries } from "./libraries.ts";
-export type { Library, LibraryFunction } from "./libraries.ts";
 export { LibraryLoader } from "./library_loader.ts";
 export {
   HeapFull,

@@ -4,13 +4,14 @@
  * version (u16) and the CRC-64 of all before it (u64), little-endian.
  */
 
-import { fromBytes, toBytes } from "../base/byte_string.ts";
+import { concatenated, fromBytes, toBytes } from "../base/byte_string.ts";
 import {
   type Core,
   OPCODE_FUNCTION,
   OPCODE_FUNCTION_2,
   RDB_VERSION,
 } from "../core/mod.ts";
+import type { Problem } from "./shebang.ts";
 
 const FOOTER_BYTES = 10;
 
@@ -34,77 +35,49 @@ export function encodePayload(
     parts.push(Uint8Array.of(OPCODE_FUNCTION_2), ...encodeString(core, code));
   }
   parts.push(Uint8Array.of(RDB_VERSION & 255, RDB_VERSION >> 8));
-  const bodyBytes = parts.reduce((sum, part) => sum + part.length, 0);
-  const payload = new Uint8Array(bodyBytes + 8);
-  let at = 0;
-  for (const part of parts) {
-    payload.set(part, at);
-    at += part.length;
-  }
-  new DataView(payload.buffer).setBigUint64(
-    bodyBytes,
-    checksum(core, payload.subarray(0, bodyBytes)),
-    true,
-  );
+  const body = concatenated(parts);
+  const crc = core.x.crc64(0n, core.putBytes(body), body.length);
+  const payload = concatenated([body, new Uint8Array(8)]);
+  new DataView(payload.buffer).setBigUint64(body.length, crc, true);
   return payload;
 }
 
-/**
- * The code of each library of a payload, or what is wrong with it, as an error
- * text without a code. `load` is called for each as it is read; what it returns
- * is wrong with it, if anything.
- */
-export function decodePayload(
+/** The code of a library, or what is wrong with it. */
+type Decoded = Uint8Array<ArrayBuffer> | Problem;
+
+/** The libraries of a payload. The caller stops at the first problem. */
+export function* decodePayload(
   core: Core,
   payload: Uint8Array,
-  load: (code: Uint8Array<ArrayBuffer>) => string | undefined,
-): string | undefined {
-  if (!isIntact(core, payload)) {
-    return "DUMP payload version or checksum are wrong";
+): Iterable<Decoded> {
+  if (core.x.payloadIsSound(core.putBytes(payload), payload.length, 1) === 0) {
+    return yield { error: "DUMP payload version or checksum are wrong" };
   }
   const end = payload.length - FOOTER_BYTES;
   const reader = new Reader(core, payload.subarray(0, end));
   while (reader.at < end) {
     const opcode = payload[reader.at++];
-    if (opcode !== OPCODE_FUNCTION_2 && opcode !== OPCODE_FUNCTION) {
-      return "given type is not a function";
-    }
-    let code: Uint8Array<ArrayBuffer>;
-    try {
-      code = opcode === OPCODE_FUNCTION_2 ? reader.string() : reader.parts();
-    } catch (error) {
-      if (!(error instanceof BadPayload)) throw error;
-      return error.message;
-    }
-    const problem = load(code);
-    if (problem !== undefined) return problem;
+    if (opcode === OPCODE_FUNCTION_2) yield decoded(() => reader.string());
+    else if (opcode === OPCODE_FUNCTION) yield decoded(() => reader.parts());
+    else yield { error: "given type is not a function" };
   }
-  return undefined;
 }
 
 /**
  * The code of a library that is kept in parts (name, engine, an indicator, and
  * a description if it is not 0, code), as the last versions have it.
  */
-export function joinParts(
-  core: Core,
-  parts: Uint8Array,
-): { readonly code: Uint8Array<ArrayBuffer> } | { readonly error: string } {
+export function joinParts(core: Core, parts: Uint8Array): Decoded {
+  return decoded(() => new Reader(core, parts).parts());
+}
+
+function decoded(read: () => Uint8Array<ArrayBuffer>): Decoded {
   try {
-    return { code: new Reader(core, parts).parts() };
+    return read();
   } catch (error) {
     if (!(error instanceof BadPayload)) throw error;
     return { error: error.message };
   }
-}
-
-function checksum(core: Core, bytes: Uint8Array): bigint {
-  const ptr = core.putBytes(bytes);
-  return BigInt.asUintN(64, core.x.crc64(0n, ptr, bytes.length));
-}
-
-function isIntact(core: Core, payload: Uint8Array): boolean {
-  return core.x.payloadIsSound(core.putBytes(payload), payload.length, 1) !== 0;
 }
 
 function encodeLength(length: number): Uint8Array {
@@ -168,59 +141,44 @@ class Reader {
 
   string(problem = "Failed loading library payload"): Uint8Array<ArrayBuffer> {
     const first = this.#bytes[this.at];
-    if (first === ENCODED_LZF) {
-      this.at++;
-      return this.#unpack(problem);
+    if (!(first >= ENCODED_INT8)) {
+      return this.#take(this.#length(problem), problem);
     }
-    if (first !== undefined && first >= ENCODED_INT8) {
-      return this.#number(problem);
-    }
-    return this.#take(this.#length(problem), problem);
+    this.at++;
+    if (first === ENCODED_LZF) return this.#unpack(problem);
+    return toBytes(String(this.#integer(first - ENCODED_INT8, problem)));
+  }
+
+  /** The offset of the next `count` bytes, which are consumed. */
+  #skip(count: number, problem: string): number {
+    if (count > this.#bytes.length - this.at) throw new BadPayload(problem);
+    return (this.at += count) - count;
   }
 
   #take(length: number, problem: string): Uint8Array<ArrayBuffer> {
-    if (length > this.#bytes.length - this.at) throw new BadPayload(problem);
-    this.at += length;
-    return new Uint8Array(this.#bytes.slice(this.at - length, this.at));
+    const start = this.#skip(length, problem);
+    return new Uint8Array(this.#bytes.subarray(start, this.at));
   }
 
   #length(problem: string): number {
-    const { at } = this;
-    const first = this.#bytes[at];
-    const bytes = first === undefined
-      ? Infinity
-      : first < 0x40
-      ? 1
-      : first < 0x80
-      ? 2
-      : first === LENGTH_32
-      ? 5
-      : first === LENGTH_64
-      ? 9
-      : Infinity;
-    if (bytes > this.#bytes.length - at) throw new BadPayload(problem);
-    this.at += bytes;
-    if (bytes === 1) return first;
-    if (bytes === 2) return (first & 0x3f) << 8 | this.#bytes[at + 1];
-    return bytes === 5
-      ? this.#view.getUint32(at + 1)
-      : Number(this.#view.getBigUint64(at + 1));
+    const view = this.#view;
+    const first = view.getUint8(this.#skip(1, problem));
+    if (first < 0x40) return first;
+    if (first < LENGTH_32) {
+      return (first & 0x3f) << 8 | view.getUint8(this.#skip(1, problem));
+    }
+    if (first === LENGTH_32) return view.getUint32(this.#skip(4, problem));
+    if (first !== LENGTH_64) throw new BadPayload(problem);
+    return Number(view.getBigUint64(this.#skip(8, problem)));
   }
 
-  #number(problem: string): Uint8Array<ArrayBuffer> {
-    const bytes = 1 << this.#bytes[this.at] - ENCODED_INT8;
-    if (bytes > 4 || bytes >= this.#bytes.length - this.at) {
-      throw new BadPayload(problem);
-    }
-    const at = this.at + 1;
-    this.at = at + bytes;
-    return toBytes(String(
-      bytes === 1
-        ? this.#view.getInt8(at)
-        : bytes === 2
-        ? this.#view.getInt16(at, true)
-        : this.#view.getInt32(at, true),
-    ));
+  /** The encodings 0 to 2 are integers of 1, 2 and 4 bytes. */
+  #integer(encoding: number, problem: string): number {
+    if (encoding > 2) throw new BadPayload(problem);
+    const at = this.#skip(1 << encoding, problem);
+    if (encoding === 0) return this.#view.getInt8(at);
+    if (encoding === 1) return this.#view.getInt16(at, true);
+    return this.#view.getInt32(at, true);
   }
 
   #unpack(problem: string): Uint8Array<ArrayBuffer> {

@@ -413,7 +413,7 @@ export class AppendOnly implements CheckpointLog {
     };
     try {
       for (const code of engine!.keys.libraries()) {
-        const problem = scripting.loadSaved(code, true);
+        const problem = scripting.libraries.loadSaved(code, true);
         if (problem !== undefined) warn(problem);
       }
       engine!.keys.blessKeys();

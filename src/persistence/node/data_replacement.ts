@@ -116,9 +116,10 @@ export class DataReplacement {
       // The master removes them.
       dropsExpired: false,
       isSpare: this.#isAside,
-      loadLibrary: (code) => scripting.loadSaved(code, false, this.#libraries),
+      loadLibrary: (code) =>
+        scripting.libraries.loadSaved(code, false, this.#libraries),
       loadLibraryParts: (parts) =>
-        scripting.loadSavedParts(parts, false, this.#libraries),
+        scripting.libraries.loadSavedParts(parts, false, this.#libraries),
     }, isServing);
     let result: ReplaceResult | undefined;
     try {

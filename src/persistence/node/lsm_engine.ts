@@ -215,7 +215,7 @@ export class LsmEngine implements StorageEngine, Engine {
       ),
       keyspace,
       documents: json,
-      savedLibraries: () => storage.scripting.savedLibraries(),
+      savedLibraries: () => storage.scripting.libraries.saved(),
       observerState: () => server.observers.save("checkpoint"),
       savedCatalog: () => storage.catalog.save(),
       savedLedger: () => storage.ledger.save(),

@@ -117,8 +117,9 @@ export class RdbLoading {
       dropsExpired: !state.followsMaster,
       checks: options.rdbchecksum,
       log: (level, message) => log.storage.log(level, message),
-      loadLibrary: (code) => scripting.loadSaved(code, replaces),
-      loadLibraryParts: (parts) => scripting.loadSavedParts(parts, replaces),
+      loadLibrary: (code) => scripting.libraries.loadSaved(code, replaces),
+      loadLibraryParts: (parts) =>
+        scripting.libraries.loadSavedParts(parts, replaces),
       checkModuleData: (data) => this.#checkModuleData(data),
     };
   }

@@ -233,7 +233,7 @@ export class SnapshotWriter {
       temporaryPath,
       syncsIncrementally,
       stampSeconds: values.aofTimestampEnabled ? this.#nowSeconds() : undefined,
-      libraries: scripting.savedLibraries(),
+      libraries: scripting.libraries.saved(),
       observerState: () => this.#server.observers.save("snapshot"),
       ledger: () => this.#storage.ledger.save(),
       catalog: () => this.#storage.catalog.save(),
@@ -254,7 +254,7 @@ export class SnapshotWriter {
         createdSeconds: this.#nowSeconds(),
         usedMemoryBytes: core.x.memoryUsed(),
         isAofBase,
-        libraries: scripting.savedLibraries(),
+        libraries: scripting.libraries.saved(),
       },
       position: () => {
         const position = this.#storage.position();

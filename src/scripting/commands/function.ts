@@ -1,6 +1,7 @@
 /** Libraries of functions. */
 
 import { fromBytes } from "../../base/byte_string.ts";
+import { LIBRARY_LOAD_MS_MAX } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import { helpSpec, replyUnknownSubcommand } from "../../framework/help.ts";
 import {
@@ -10,6 +11,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
+import { encodePayload } from "../mod.ts";
 import { killHandler } from "./script.ts";
 import { changingCode, everywhere } from "../../framework/forwarding_policy.ts";
 import { Scripting } from "../node/scripting.ts";
@@ -40,7 +42,7 @@ const dump: CommandSpec = {
   arity: 2,
   flags: ["noscript"],
   acl: ["scripting"],
-  handler: (call) => call.reply.bytes(call.services.get(Scripting).dump()),
+  handler: dumpHandler,
 };
 
 const flush: CommandSpec = {
@@ -194,6 +196,10 @@ function deleteHandler(call: Call): void {
   call.reply.ok();
 }
 
+function dumpHandler({ core, reply, services }: Call): void {
+  reply.bytes(encodePayload(core, services.get(Scripting).libraries.saved()));
+}
+
 function flushHandler(call: Call): void {
   if (call.argc > 3) return replyUnknownSubcommand(call);
   if (call.argc === 3 && !call.argIs(2, "sync") && !call.argIs(2, "async")) {
@@ -282,11 +288,13 @@ function loadHandler(call: Call): void {
   const last = call.argc - 1;
   const code = call.core.bytes(call.argPtr(last), call.argLength(last));
   let isRepeated = false;
-  const result = call.services.get(Scripting).loadLibrary(
+  const result = call.services.get(Scripting).libraries.load(
     code,
+    // It has loaded in time before, perhaps on a faster machine.
+    call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
     (name) => isReplacing || (isRepeated = isRepeat(call, name, code)),
   );
-  if ("error" in result) return call.reply.error(result.error);
+  if ("error" in result) return call.reply.error(`ERR ${result.error}`);
   if (!isRepeated) {
     call.addDirty(1);
     call.services.cluster?.code.shareLibraries(call, [result.name]);
@@ -303,21 +311,18 @@ function restoreHandler(call: Call): void {
     );
   }
   const payload = call.core.bytes(call.argPtr(2), call.argLength(2));
-  const scripting = call.services.get(Scripting);
-  const before = new Set(scripting.libraries.all());
+  const { libraries } = call.services.get(Scripting);
+  const before = new Set(libraries.all());
   let isRepeated = false;
-  const problem = scripting.restore(
+  const problem = libraries.restore(
     payload,
     policy,
     ({ name, code }) => isRepeated = isRepeat(call, name, code),
   );
-  if (problem !== undefined) return call.reply.error(problem);
+  if (problem !== undefined) return call.reply.error(`ERR ${problem}`);
   if (isRepeated) call.rewrite(["FUNCTION", "RESTORE", payload, "REPLACE"]);
-  const after = new Set(scripting.libraries.all());
-  const names = [...before, ...after]
-    .filter((one) => before.has(one) !== after.has(one)).map(({ name }) =>
-      name
-    );
+  const changed = before.symmetricDifference(new Set(libraries.all()));
+  const names = [...changed].map(({ name }) => name);
   call.services.cluster?.code.shareLibraries(call, names, policy === "flush");
   call.addDirty(1);
   call.reply.ok();

@@ -5,7 +5,6 @@
 
 import {
   BUSY_SLICE_MS,
-  LIBRARY_LOAD_MS_MAX,
   SCRIPT_HEAP_LOOK_MS,
   SCRIPT_STUCK_MS_MAX,
 } from "../../base/limits.ts";
@@ -18,12 +17,7 @@ import {
   ArgumentWriter,
   type CachedScript,
   COMPATIBLE,
-  decodePayload,
-  encodePayload,
   type InterruptAction,
-  joinParts,
-  Libraries,
-  LibraryLoader,
   type MachineParts,
   NO_WRITES,
   type Outcome,
@@ -37,7 +31,7 @@ import {
   setHeapGauge,
   spend,
 } from "../mod.ts";
-import type { Library } from "../libraries.ts";
+import { LibraryStore } from "./library_store.ts";
 import { ScriptCaller, type ScriptState } from "./script_caller.ts";
 import {
   replyScriptError,
@@ -83,7 +77,7 @@ export interface ScriptFigures {
 
 /** Scripts and functions. Errors are texts with their code. */
 export class Scripting implements ScriptRunner {
-  readonly libraries: Libraries;
+  readonly libraries: LibraryStore;
   readonly times: ScriptTimes;
   readonly #server: Server;
   readonly #machineParts: MachineParts;
@@ -94,7 +88,6 @@ export class Scripting implements ScriptRunner {
   #results: ResultWriter | undefined = undefined;
   #machine: ScriptMachine | undefined = undefined;
   #scripts: ScriptCache | undefined = undefined;
-  #loader: LibraryLoader | undefined = undefined;
   #run: Run | undefined = undefined;
   #found: FoundScript[] | undefined = undefined;
   #suspension: Suspension | undefined = undefined;
@@ -103,7 +96,6 @@ export class Scripting implements ScriptRunner {
   constructor(server: Server) {
     this.#server = server;
     const { core } = server;
-    this.libraries = new Libraries((bytes) => core.x.memoryExternal(bytes));
     this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
@@ -111,6 +103,7 @@ export class Scripting implements ScriptRunner {
       writer: this.#writer,
       reader: new ReplyReader(core),
     };
+    this.libraries = new LibraryStore(core, this.#machineParts);
     this.#caller = new ScriptCaller(server);
     this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
     this.#undo = new ScriptUndo(server);
@@ -130,14 +123,10 @@ export class Scripting implements ScriptRunner {
     };
   }
 
-  /** Made when first needed: most servers run no functions, many no scripts. */
+  /** Made when first needed: many servers run no scripts. */
   get #evalScripts(): ScriptCache {
     this.#machine ??= new ScriptMachine(this.#machineParts);
     return this.#scripts ??= new ScriptCache(this.#server.core, this.#machine);
-  }
-
-  get #functions(): LibraryLoader {
-    return this.#loader ??= new LibraryLoader(this.#machineParts);
   }
 
   /** Counts the commands of scripts that have not been counted. */
@@ -198,94 +187,6 @@ export class Scripting implements ScriptRunner {
       return this.libraries.findAt(core.u8, ptr, length);
     }
     return length === DIGEST_DIGITS ? this.find(ptr) : undefined;
-  }
-
-  // --------------------------------------------------------------- libraries
-
-  /** Makes a library of its code. */
-  loadLibrary(
-    code: Uint8Array<ArrayBuffer>,
-    mayReplace: (name: string) => boolean,
-  ): { readonly name: string } | { readonly error: string } {
-    return this.#loadInto(
-      this.libraries,
-      code,
-      mayReplace,
-      // It has loaded in time before, perhaps on a faster machine.
-      this.#server.executor.call.isReplay ? 0 : LIBRARY_LOAD_MS_MAX,
-    );
-  }
-
-  #loadInto(
-    libraries: Libraries,
-    code: Uint8Array<ArrayBuffer>,
-    mayReplace: (name: string) => boolean,
-    timeoutMs: number,
-  ): { readonly name: string } | { readonly error: string } {
-    const library = this.#functions.load(
-      code,
-      timeoutMs,
-      (name) =>
-        libraries.get(name) === undefined || mayReplace(name)
-          ? undefined
-          : `Library '${name}' already exists`,
-    );
-    if ("error" in library) return { error: `ERR ${library.error}` };
-    const problem = libraries.add(library);
-    return problem === undefined
-      ? { name: library.name }
-      : { error: `ERR ${problem}` };
-  }
-
-  /** All libraries as FUNCTION DUMP gives them. */
-  dump(): Uint8Array {
-    return encodePayload(this.#server.core, this.savedLibraries());
-  }
-
-  /** Code of each library, for a snapshot. */
-  savedLibraries(): Uint8Array[] {
-    return [...this.libraries.all()].map(({ code }) => code);
-  }
-
-  /** Takes a library from a snapshot; what is wrong with it, if anything. */
-  loadSaved(
-    code: Uint8Array<ArrayBuffer>,
-    isReplacing: boolean,
-    into = this.libraries,
-  ): string | undefined {
-    const result = this.#loadInto(into, code, () => isReplacing, 0);
-    return "error" in result ? result.error.slice("ERR ".length) : undefined;
-  }
-
-  /** `loadSaved` of a library in parts. */
-  loadSavedParts(
-    parts: Uint8Array<ArrayBuffer>,
-    isReplacing: boolean,
-    into = this.libraries,
-  ): string | undefined {
-    const joined = joinParts(this.#server.core, parts);
-    return "error" in joined
-      ? joined.error
-      : this.loadSaved(joined.code, isReplacing, into);
-  }
-
-  /** Takes the libraries of a dump; an error if it cannot. */
-  restore(
-    payload: Uint8Array<ArrayBuffer>,
-    policy: "append" | "replace" | "flush",
-    mayReplace: (library: Library) => boolean = () => false,
-  ): string | undefined {
-    const restored = new Libraries();
-    let problem = decodePayload(this.#server.core, payload, (code) => {
-      const result = this.#loadInto(restored, code, () => false, 0);
-      return "error" in result ? result.error.slice("ERR ".length) : undefined;
-    });
-    if (problem === undefined) {
-      if (policy === "flush") this.libraries.become(restored);
-      else {problem = this.libraries.join(restored, (one) =>
-          policy === "replace" || mayReplace(one));}
-    }
-    return problem && `ERR ${problem}`;
   }
 
   // ----------------------------------------------------------------- running
@@ -481,7 +382,7 @@ export class Scripting implements ScriptRunner {
 
   /** It is there, since the script is. */
   #machineOf({ isEval }: Runnable) {
-    return isEval ? this.#machine! : this.#loader!.machine;
+    return isEval ? this.#machine! : this.libraries.machine!;
   }
 
   #enter(): void {
@@ -712,7 +613,7 @@ export class Scripting implements ScriptRunner {
       evalMachineBytes: this.#scripts === undefined
         ? 0
         : MACHINE_BYTES + this.#scripts.compiledBytes,
-      functionMachineBytes: this.#loader === undefined ? 0 : MACHINE_BYTES,
+      functionMachineBytes: this.libraries.machine ? MACHINE_BYTES : 0,
       scriptBytes: this.#scripts?.bytes ?? 0,
       libraryBytes: this.libraries.bytes,
     };

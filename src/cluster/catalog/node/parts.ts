@@ -152,7 +152,7 @@ function functions(
       if (value === OVERSIZED) return undefined;
       if (value === null) scripting.libraries.delete(name);
       else {
-        const problem = scripting.loadSaved(toBytes(value), true);
+        const problem = scripting.libraries.loadSaved(toBytes(value), true);
         if (problem !== undefined) return problem;
       }
       core.x.dirtyAdd(1);
