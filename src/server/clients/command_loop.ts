@@ -137,13 +137,13 @@ export class CommandLoop implements InputTaker {
     return this.#sender.isStalled && this.#query.length >= QUERY_BYTES_MIN;
   }
 
-  /** Whether the query may become longer. A long one asks for room whenever it has doubled. */
+  /** Whether the query may become longer. A long one asks for room at every step. */
   #mayGrow(): boolean {
     const query = this.#query;
     const { admittedBytes, length, needed } = query;
     if (length <= admittedBytes && needed <= admittedBytes) return true;
     if (!this.#askForRoom()) return false;
-    query.admittedBytes = 2 * Math.max(length, needed);
+    query.admittedBytes = Math.max(length, needed) + LONG_BUFFER_BYTES;
     query.reserve();
     return true;
   }

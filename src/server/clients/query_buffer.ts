@@ -14,7 +14,7 @@ import {
   QUERY_SLACK_BYTES,
   READ_BYTES_MAX,
 } from "../../base/limits.ts";
-import type { Core } from "../../core/mod.ts";
+import { type Core, LONG_BUFFER_BYTES } from "../../core/mod.ts";
 
 /** Above this a command could not be held in 4 GiB anyway. */
 const QUERY_BYTES_MAX = 0xfff00000;
@@ -158,7 +158,12 @@ export class QueryBuffer {
     const bytes = this.#reservedBytes;
     if (bytes <= this.room - this.#start || this.isSparing) return;
     this.#moveToFront();
-    if (bytes > this.room) this.#resize(Math.max(bytes, QUERY_BYTES_MIN));
+    if (bytes <= this.room) return;
+    // The read that ends a long argument must fit, or it would grow the block by half.
+    const slack = bytes > LONG_BUFFER_BYTES ? READ_BYTES_MAX : 0;
+    this.#resize(
+      Math.min(Math.max(bytes + slack, QUERY_BYTES_MIN), QUERY_BYTES_MAX),
+    );
   }
 
   #moveToFront(): void {

@@ -222,6 +222,19 @@ for (
   });
 }
 
+Deno.test("a query asks for room again at each long argument", async () => {
+  const { test, x } = await startCache("allkeys-lru");
+  const clients = Array.from({ length: 11 }, () => test.connect());
+  const value = VALUE.slice(0, -1024);
+  for (const client of clients) {
+    await client.sendRaw(`*7\r\n${["MSET", "a", VALUE].map(bulk).join("")}`);
+  }
+  for (const client of clients) {
+    await client.sendRaw(["b", value].map(bulk).join(""));
+  }
+  assert.ok(x.memoryTemporary() < BUFFER_ROOM_BYTES + 16 * MIB);
+});
+
 Deno.test("the query and the effects of a large write evict nothing", async () => {
   const { test, admin, assertUnharmed } = await startCache("allkeys-lru");
 
