@@ -153,7 +153,6 @@ for (const isBack of [false, true]) {
         isAikv: false,
         hasDatabases: isBack,
         highestDatabase: 0,
-        isFresh: true,
         open: async (endpoint) => {
           const stream = await open(endpoint);
           if (isOver) return stream;

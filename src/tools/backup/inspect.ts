@@ -112,13 +112,9 @@ export async function list(
       ...originLines(origins),
     );
   }
-  const snapshots = [];
-  const reads = readAhead(
-    timeline.snapshots,
-    () => 0,
-    (one) => describe(archive, one),
+  const snapshots = await Array.fromAsync(
+    readAhead(timeline.snapshots, (one) => describe(archive, one)),
   );
-  for await (const one of reads) snapshots.push(one);
   const logs = timeline.runs.map(({ chain, shard, start, end }) => ({
     shard,
     epoch: epochOf(chain),
@@ -190,55 +186,42 @@ export async function verify(
     ...timeline.runs.flatMap(holeText),
     ...orphanTexts(timeline, -1),
   ]);
-  const check = async <Item, Result>(
+  /** Yields what is valid, and notes the damage of the rest. */
+  async function* readValid<Item, Result>(
     items: readonly Item[],
-    bytesOf: (item: Item) => number,
     read: (item: Item) => Promise<Result>,
-    onValid: (result: Result) => void,
-  ): Promise<void> => {
-    const reads = readAhead(items, bytesOf, (one) => read(one).catch(asDamage));
+    bytesOf?: (item: Item) => number,
+  ): AsyncGenerator<Result> {
+    const reads = readAhead(items, (one) => read(one).catch(asDamage), bytesOf);
     for await (const result of reads) {
       checkInterrupt(parts);
       if (result instanceof Damage) problems.add(result.message);
-      else onValid(result);
+      else yield result;
     }
-  };
+  }
   const hashes = new Set<string>();
-  await check(
+  const headers = readValid(
     timeline.snapshots,
-    () => 0,
     (one) => archive.readSnapshot(one),
-    ({ files }) => {
-      for (const hash of files.flatMap(({ chunks }) => chunks)) {
-        hashes.add(hash);
-      }
-    },
   );
-  await check(
-    await userVersions(archive),
-    () => 0,
-    (version) => archive.readUsers(version),
-    () => {},
-  );
+  for await (const { files } of headers) {
+    for (const hash of files.flatMap(({ chunks }) => chunks)) hashes.add(hash);
+  }
+  const versions = await userVersions(archive);
+  await Array.fromAsync(readValid(versions, (one) => archive.readUsers(one)));
   const segments = timeline.runs.flatMap((run) => run.segments)
     .filter((segment) => !isIdle(segment));
   let doneCount = 0;
-  const advance = (): void => {
-    const share = doneCount++ / (hashes.size + segments.length);
-    screen.status("verify", `Verifying: ${barText(share)}`);
-  };
-  await check(
-    [...hashes],
-    () => CHUNK_BYTES,
-    (hash) => archive.readChunk(hash),
-    advance,
-  );
-  await check(
-    segments,
-    streamBytes,
-    (one) => archive.readSegment(one),
-    advance,
-  );
+  const contents = [
+    readValid([...hashes], (one) => archive.readChunk(one), () => CHUNK_BYTES),
+    readValid(segments, (one) => archive.readSegment(one), streamBytes),
+  ];
+  for (const reads of contents) {
+    for await (const _ of reads) {
+      const share = doneCount++ / (hashes.size + segments.length);
+      screen.status("verify", `Verifying: ${barText(share)}`);
+    }
+  }
   for (const problem of problems) screen.line(problem);
   if (problems.size > 0) {
     throw new Refusal(`Found ${count(problems.size, "problem")}.`);

@@ -253,12 +253,8 @@ export function parseRequest(
       return { command, tls, place, isJson: values.has("--json") };
     case "verify": {
       if (values.has("--drill")) {
-        return {
-          command,
-          tls,
-          place,
-          drill: stagingOf(values, environment, nowMs),
-        };
+        const drill = stagingOf(values, environment, nowMs);
+        return { command, tls, place, drill };
       }
       const unused = STAGING.find((name) => values.has(name));
       if (unused === undefined) return { command, tls, place };

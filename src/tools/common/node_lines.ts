@@ -22,30 +22,26 @@ export interface NodeLine {
   readonly isConnected: boolean;
   /** Slots that are being moved key by key. Only the node that was asked has any. */
   readonly openSlots: readonly number[];
+  /** Both kinds of slots, as the reply has them. */
+  readonly slotsText: string;
+  readonly isMaster: boolean;
+  readonly epoch: number;
 }
 
-/** The positions of some fields of a line. Slots that begin with `[` are half-way to another node. */
-export const NODE_FIELD = { flags: 2, epoch: 6, link: 7, slots: 8 } as const;
 /** For example `10.0.0.5:6379@16379,name.example`. */
 const ADDRESS = /^([^,]*):(\d+)(?:@(\d+))?(?:,([^,]*))?/;
 
 export function parseNodeLines(text: string): readonly NodeLine[] {
-  return nodeFieldsOf(text).map(nodeLineOf);
+  return text.split("\n").filter((line) => line !== "").map(nodeLineOf);
 }
 
-/** The fields of each line. */
-export function nodeFieldsOf(text: string): string[][] {
-  return text.split("\n").filter((line) => line !== "").map((line) =>
-    line.trim().split(" ")
-  );
-}
-
-export function nodeLineOf(fields: readonly string[]): NodeLine {
-  const [id, address = "", flagsText = "", master] = fields;
+function nodeLineOf(line: string): NodeLine {
+  // Slots that begin with `[` are half-way to another node.
+  const [id, address = "", flagsText = "", master, , , epoch, link, ...slots] =
+    line.trim().split(" ");
   const flags = flagsText.split(",");
   const [, ip = "", port = 0, busPort = 0, hostname = ""] =
     ADDRESS.exec(address) ?? [];
-  const slots = fields.slice(NODE_FIELD.slots);
   return {
     id,
     ip,
@@ -54,7 +50,7 @@ export function nodeLineOf(fields: readonly string[]): NodeLine {
     busPort: Number(busPort),
     isAsked: flags.includes("myself"),
     isFailed: flags.includes("fail") || flags.includes("noaddr"),
-    isConnected: fields[NODE_FIELD.link] === "connected",
+    isConnected: link === "connected",
     master: master === "-" ? undefined : master,
     slots: slots.filter((one) => /^\d/.test(one)).map((range) => {
       const [first, last = first] = range.split("-").map(Number);
@@ -62,5 +58,8 @@ export function nodeLineOf(fields: readonly string[]): NodeLine {
     }),
     openSlots: slots.filter((one) => one.startsWith("["))
       .map((one) => parseInt(one.slice(1))),
+    slotsText: slots.join(" "),
+    isMaster: flags.includes("master"),
+    epoch: Number(epoch),
   };
 }

@@ -6,6 +6,7 @@
 
 import { type Text, toText } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
+import { Queue } from "../../base/queue.ts";
 import {
   frameBytesMax,
   type Part,
@@ -23,8 +24,6 @@ const INPUT_BYTES = 64 * 1024;
 /** A larger buffer, for a long reply, is given back when that has been taken. */
 const INPUT_BYTES_KEPT = 4 * 1024 * 1024;
 const PUSH = 0x3e;
-/** Requests that are done with, before the list is made shorter. */
-const SLACK = 1024;
 
 /** Commands that are sent together. */
 export interface Request {
@@ -59,9 +58,7 @@ export class Pipeline {
   readonly #events: PipelineEvents;
   #segments: Segment[] = [];
   #isSending = false;
-  /** Undefined: done with. */
-  #requests: (Request | undefined)[] = [];
-  #first = 0;
+  #requests = new Queue<Request>();
   #latest: Request | undefined = undefined;
   #pendingBytes = 0;
   #isClosed = false;
@@ -72,9 +69,7 @@ export class Pipeline {
   constructor(stream: Stream, events: PipelineEvents = {}) {
     this.#stream = stream;
     this.#events = events;
-    this.#receive().catch((error) =>
-      this.close(String(error?.message ?? error))
-    );
+    this.#receive().catch(this.#fail);
   }
 
   get isClosed(): boolean {
@@ -87,7 +82,7 @@ export class Pipeline {
   }
 
   get pendingRequests(): number {
-    return this.#requests.length - this.#first;
+    return this.#requests.length;
   }
 
   /** The request that was answered last. */
@@ -141,11 +136,7 @@ export class Pipeline {
     this.#pendingBytes += request.bytes.length;
     if (this.#isSending) return;
     this.#isSending = true;
-    queueMicrotask(() =>
-      this.#sendAll().catch((error) =>
-        this.close(String(error?.message ?? error))
-      )
-    );
+    queueMicrotask(() => this.#sendAll().catch(this.#fail));
   }
 
   /** Sends commands that have one reply in all. `take` gets undefined if the connection is lost. */
@@ -218,17 +209,12 @@ export class Pipeline {
 
   #take(reply: Uint8Array): void {
     if (reply[0] === PUSH) return this.#events.onPush?.(reply);
-    const request = this.#requests[this.#first];
+    const request = this.#requests.first;
     if (request === undefined) throw new Error("unsolicited reply");
     request.repliesLeft--;
     if (request.repliesLeft === 0) {
       this.#pendingBytes -= request.bytes.length;
-      this.#latest = request;
-      this.#requests[this.#first] = undefined;
-      if (++this.#first >= SLACK && 2 * this.#first >= this.#requests.length) {
-        this.#requests = this.#requests.slice(this.#first);
-        this.#first = 0;
-      }
+      this.#latest = this.#requests.shift();
     }
     request.onReply(reply);
   }
@@ -241,16 +227,17 @@ export class Pipeline {
 
   // ------------------------------------------------------------------ ending
 
-  close(reason: string): void {
+  readonly #fail = (error?: Error) => this.close(`${error?.message ?? error}`);
+
+  close(reason = "no longer needed"): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#stream.close();
-    const lost = this.#requests.slice(this.#first);
-    this.#requests = [];
+    const lost = this.#requests;
+    this.#requests = new Queue();
     this.#latest = undefined;
-    this.#first = 0;
     this.#pendingBytes = 0;
-    for (const request of lost) request!.onLost();
+    for (const request of lost) request.onLost();
     this.#events.onLost?.(reason);
     this.#makeRoom();
   }

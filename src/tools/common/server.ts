@@ -91,9 +91,21 @@ export function ignoreServerError(error: unknown): void {
 }
 
 /**
- * Authenticates a new connection, if the endpoint has a password. If the server refuses,
- * closes the connection and rejects with a {@linkcode ServerError} that begins with `prefix`.
+ * The reply to a command that prepares a new connection. If the server refuses it, closes the
+ * connection and rejects with a {@linkcode ServerError} that begins with `prefix`.
  */
+export async function prepare(
+  connection: Connection,
+  command: readonly ByteString[],
+  prefix = "",
+): Promise<RespReply> {
+  const reply = await connection.call(...command);
+  if (!(reply instanceof RespError)) return reply;
+  connection.close();
+  throw new ServerError(prefix + toText(reply.text));
+}
+
+/** Authenticates a new connection, if the endpoint has a password. Rejects as {@linkcode prepare} does. */
 export async function authenticate(
   connection: Connection,
   { user, password }: Endpoint,
@@ -101,10 +113,7 @@ export async function authenticate(
 ): Promise<void> {
   if (password === "") return;
   const words = [...user === "" ? [] : [user], password];
-  const reply = await connection.call("AUTH", ...words);
-  if (!(reply instanceof RespError)) return;
-  connection.close();
-  throw new ServerError(prefix + toText(reply.text));
+  await prepare(connection, ["AUTH", ...words], prefix);
 }
 
 /** Fields of INFO. */
@@ -137,6 +146,11 @@ export class Info {
     return [...this.text.matchAll(pattern)];
   }
 
+  /** The sum of the numbers that a pattern's first group matches. */
+  sum(pattern: RegExp): number {
+    return this.lines(pattern).reduce((sum, [, text]) => sum + Number(text), 0);
+  }
+
   /** The numbers of the databases that have keys. */
   get databases(): number[] {
     return this.lines(/^db(\d+):/gm).map(([, db]) => Number(db));
@@ -144,8 +158,7 @@ export class Info {
 
   /** Keys of all databases. */
   get keys(): number {
-    return this.lines(/^db\d+:keys=(\d+)/gm)
-      .reduce((sum, [, keys]) => sum + Number(keys), 0);
+    return this.sum(/^db\d+:keys=(\d+)/gm);
   }
 
   /** `AiKv 0.1.0`, `Redis 7.0.15`, `Valkey 8.0.1` */
@@ -160,6 +173,11 @@ export class Info {
 
   get isAikv(): boolean {
     return this.get("aikv_version") !== "";
+  }
+
+  /** Whether it is an AiKv with the LSM engine, whose keys on disk `INFO datatypes` does not count. */
+  get isLsm(): boolean {
+    return this.get("lsm_file_bytes") !== "";
   }
 
   get isValkey(): boolean {
@@ -211,6 +229,10 @@ export class Server {
   close(): void {
     this.#closeCount++;
     this.#connection?.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   /** {@linkcode retryDropped} for calls of this server. `close` ends the retries. */

@@ -10,6 +10,7 @@ import {
   type Finding,
   type Found,
   gravestFirst,
+  note,
   risk,
   stop,
 } from "./finding.ts";
@@ -19,21 +20,25 @@ import type { MovingOptions } from "./options.ts";
 import { checkUsers } from "./permissions.ts";
 import { checkSettings } from "./settings.ts";
 
-type Check = (
-  from: ServerFacts,
-  to: ServerFacts,
-  options: MovingOptions,
-) => Found;
-
-const NOTHING: Found = [];
-
 /** Results of all checks, the gravest first. */
 export function check(
   from: ServerFacts,
   to: ServerFacts,
   options: MovingOptions,
 ): Found {
-  return gravestFirst(CHECKS.flatMap((one) => one(from, to, options)));
+  return gravestFirst([
+    ...checkIdentity(from.info, to.info, options),
+    ...checkCommands(from, to),
+    ...checkRoles(from, to, options),
+    ...isFollowing(from.info, to.info, options.from)
+      ? []
+      : checkKeys(to.info, options),
+    ...checkDatabases(from, to),
+    ...checkMemory(from, to),
+    ...checkData(from.info, to.info),
+    ...checkStreamLink(from, to),
+    ...checkCutover(from, to, options),
+  ]);
 }
 
 /**
@@ -55,11 +60,7 @@ export function isFollowing(
     replica.number("master_port") === port;
 }
 
-function checkIdentity(
-  { info: from }: ServerFacts,
-  { info: to }: ServerFacts,
-  options: MovingOptions,
-): Found {
+function checkIdentity(from: Info, to: Info, options: MovingOptions): Found {
   if (from.get("run_id") === to.get("run_id")) {
     return stop("--from and --to are the same server.");
   }
@@ -72,7 +73,7 @@ function checkIdentity(
         "Specify an address at which the new server can reach the old one.",
     );
   }
-  return NOTHING;
+  return [];
 }
 
 /** Commands that moving needs, and providers may forbid. */
@@ -127,10 +128,7 @@ function checkRoles(
         `The old server is itself a replica of ${master}. Use that master as --from.`,
       );
     }
-    found.push({
-      kind: "note",
-      text: `The old server is itself a replica of ${master}.`,
-    });
+    found.push(...note(`The old server is itself a replica of ${master}.`));
   }
   if (options.isSwitching && !from.isSince(6, 2)) {
     found.push(...stop(
@@ -155,20 +153,10 @@ function checkRoles(
   return found;
 }
 
-function checkReplacing(
-  { info: from }: ServerFacts,
-  { info: to }: ServerFacts,
-  options: MovingOptions,
-): Found {
-  return !isFollowing(from, to, options.from)
-    ? checkKeys(to, options)
-    : NOTHING;
-}
-
 /** Keys and functions that would be lost. */
 export function checkKeys(to: Info, { isReplacing }: MovingOptions): Found {
   const libraries = to.number("number_of_libraries");
-  if (to.keys + libraries === 0 || isReplacing) return NOTHING;
+  if (to.keys + libraries === 0 || isReplacing) return [];
   return stop(
     `The new server has ${
       to.keys > 0
@@ -190,7 +178,7 @@ function checkDatabases(
 ): Found {
   const highest = highestDatabase(from);
   const databases = Number(toSettings.get("databases") ?? Infinity);
-  if (highest < databases) return NOTHING;
+  if (highest < databases) return [];
   return stop(
     `The old server uses database ${highest}, but the new one has only ${databases} databases. ` +
       `Start the new one with --databases ${
@@ -216,7 +204,7 @@ export function checkMemory(
     isInMemory ? ownLimitBytes : Infinity,
     to.isAikv ? Infinity : to.number("total_system_memory") || Infinity,
   );
-  if (dataBytes <= limitBytes) return NOTHING;
+  if (dataBytes <= limitBytes) return [];
   return risk(
     "memory",
     `The old server has ${
@@ -229,32 +217,21 @@ export function checkMemory(
 }
 
 /** Data that one of the servers does not know. */
-export function checkData(
-  { info: from }: ServerFacts,
-  { info: to }: ServerFacts,
-): Found {
-  const found: Finding[] = [];
-  if (!from.isAikv) found.push(...checkModules(from, to, DATA_TYPES));
-  else if (!to.isAikv) found.push(...checkForRedis(to));
+export function checkData(from: Info, to: Info): Found {
+  if (from.isAikv) {
+    return to.isAikv || to.isSince(7, 0) ? [] : stop(
+      `${to.product} cannot read AiKv's snapshots, which require Redis 7.0 or later.`,
+    );
+  }
   const isUntried = from.isValkey
     ? from.isValkeySince(9, 2)
-    : !from.isAikv && from.isSince(8, 9);
+    : from.isSince(8, 9);
+  const found = [...checkModules(from, to, DATA_TYPES)];
   if (isUntried && to.isAikv) {
     found.push(...risk(
       "version",
       `${from.product} is newer than Redis 8.8 and Valkey 9.1, which AiKv is tested with. ` +
         "Replication will fail if it sends data or commands that AiKv does not support.",
-    ));
-  }
-  return found;
-}
-
-/** Data of AiKv's that Redis does not have. */
-function checkForRedis(to: Info): Found {
-  const found: Finding[] = [];
-  if (!to.isSince(7, 0)) {
-    found.push(...stop(
-      `${to.product} cannot read AiKv's snapshots, which require Redis 7.0 or later.`,
     ));
   }
   return found;
@@ -273,15 +250,3 @@ export function checkCutover(
     ...checkSettings(from, to),
   ];
 }
-
-const CHECKS: readonly Check[] = [
-  checkIdentity,
-  checkCommands,
-  checkRoles,
-  checkReplacing,
-  checkDatabases,
-  checkMemory,
-  checkData,
-  checkStreamLink,
-  checkCutover,
-];

@@ -7,7 +7,7 @@ import { DATA_TYPES } from "../../types/registry.ts";
 import type { Info } from "../common/server.ts";
 import { count } from "../common/words.ts";
 import type { ServerFacts } from "./facts.ts";
-import { type Found, loss, risk } from "./finding.ts";
+import { type Found, loss, note, risk, stop } from "./finding.ts";
 import { modulesOf } from "./modules.ts";
 
 interface Datatype {
@@ -34,20 +34,14 @@ function counted(amount: number, ...nouns: [string, string?]) {
   return amount > 0 ? count(amount, ...nouns) : undefined;
 }
 
-function hashesWithExpiries(info: Info): number {
-  return info.lines(/^db\d+:.*\b(?:subexpiry|keys_with_volatile_items)=(\d+)/gm)
-    .reduce((sum, [, hashes]) => sum + Number(hashes), 0);
-}
+/** The hashes with fields that expire, by database. */
+const EXPIRING_HASHES =
+  /^db\d+:.*\b(?:subexpiry|keys_with_volatile_items)=(\d+)/gm;
 
 const STREAM_STATE = "stream producers (XADD IDMP) and XNACK marks";
 
-/** Whether a server has the LSM engine, whose keys on disk `INFO datatypes` does not count. */
-export function isOnDisk(info: Info): boolean {
-  return info.get("lsm_file_bytes") !== "";
-}
-
 function mayHaveStreamState(info: Info): boolean {
-  return isOnDisk(info) || info.number("stream_idmp_or_nack_used") > 0;
+  return info.isLsm || info.number("stream_idmp_or_nack_used") > 0;
 }
 
 /** The entry for a registered type, unless every server can be sent it. */
@@ -72,7 +66,7 @@ const DATATYPES: readonly Datatype[] = [
     isHeldBy: (info) => formOf(info) !== "redis-7.0",
     amountOf: (info) =>
       counted(
-        hashesWithExpiries(info),
+        info.sum(EXPIRING_HASHES),
         "hash with fields that expire",
         "hashes with fields that expire",
       ),
@@ -95,7 +89,7 @@ const DATATYPES: readonly Datatype[] = [
     amountOf: (info) =>
       !mayHaveStreamState(info)
         ? undefined
-        : isOnDisk(info)
+        : info.isLsm
         ? `${STREAM_STATE}, if any`
         : STREAM_STATE,
   },
@@ -124,10 +118,7 @@ export function checkDatatypes(
     if (amount === undefined) return [];
     return remedy === undefined
       ? loss(`${amount}: ${to.product} does not preserve them`)
-      : [{
-        kind: "stop",
-        text: `${amount}: ${to.product} does not support such data. ${remedy}`,
-      }];
+      : stop(`${amount}: ${to.product} does not support such data. ${remedy}`);
   });
 }
 
@@ -141,13 +132,13 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
     const text =
       `${product} has no EVAL, so as a replica of AiKv it would discard XADD IDMP, XCFGSET and XNACK. ` +
       "Give both servers the same rename-command lines.";
-    return isUsed ? risk("scripts", text) : [{ kind: "note", text }];
+    return isUsed ? risk("scripts", text) : note(text);
   }
   if (!isRedis88(other.info)) return [];
   const missed = (condition: string): Found => {
     const text =
       `${STREAM_STATE} are not replicated to ${product} ${condition}`;
-    return other === to ? loss(text) : [{ kind: "note", text }];
+    return other === to ? loss(text) : note(text);
   };
   if (aikv.lacksEval) return missed("while AiKv has no EVAL");
   return other.settings.get("repl-rdb-channel") === "no"
@@ -158,7 +149,7 @@ export function checkStreamLink(from: ServerFacts, to: ServerFacts): Found {
 /** Notes on data that the checks cannot see: written after the switch, or on disk only. */
 export function datatypeNotes(from: Info, to: Info): Found {
   const other = to.isAikv ? from : to;
-  if (other.isAikv || !to.isAikv && !isOnDisk(from)) return [];
+  if (other.isAikv || !to.isAikv && !from.isLsm) return [];
   const { refused = [], dropped = [] } = Object.groupBy(
     lackedBy(other),
     ({ remedy }) => remedy === undefined ? "dropped" : "refused",
@@ -169,5 +160,5 @@ export function datatypeNotes(from: Info, to: Info): Found {
       namesOf(dropped)
     }.`
     : `${limits}. If keys on disk are of these kinds, replication will fail.`;
-  return [{ kind: "note", text }];
+  return note(text);
 }

@@ -18,27 +18,30 @@ export interface ServerFacts extends AccessFacts {
   readonly lacksEval?: boolean;
 }
 
-/** Whether a server is the old one, and gets another role. */
-interface Part {
-  readonly isOld: boolean;
-  readonly isSwitching: boolean;
-}
-
 const PSYNC = ["PSYNC", "?", "-1"];
 const REPLICAOF = ["REPLICAOF", "NO", "ONE"];
 const PAUSE = ["CLIENT", "PAUSE", "1", "WRITE"];
 /** Each Sentinel listens there for the others. */
-const SENTINEL_CHANNEL = "__sentinel__:hello";
+const HELLO_CHANNEL = "__sentinel__:hello";
 
-export async function factsOf(
+/** The facts of the old server and the new one. */
+export async function factsOfBoth(
+  from: Server,
+  to: Server,
+  isSwitching: boolean,
+): Promise<[from: ServerFacts, to: ServerFacts]> {
+  return [
+    await factsOf(from, isSwitching ? [PSYNC, REPLICAOF, PAUSE] : [PSYNC]),
+    await factsOf(to, [REPLICAOF]),
+  ];
+}
+
+/** @param commands those that the server must allow */
+async function factsOf(
   server: Server,
-  { isOld, isSwitching }: Part,
+  commands: readonly string[][],
 ): Promise<ServerFacts> {
   const info = await server.infoWithDatatypes();
-  const commands = [
-    ...isOld ? [PSYNC] : [REPLICAOF],
-    ...isOld && isSwitching ? [REPLICAOF, PAUSE] : [],
-  ];
   const refusals = await server.refusalsOf(commands);
   return {
     info,
@@ -52,12 +55,7 @@ export async function factsOf(
 }
 
 async function sentinelsOf(server: Server): Promise<number> {
-  const reply = await server.callIdempotent(
-    "PUBSUB",
-    "NUMSUB",
-    SENTINEL_CHANNEL,
-  ).catch(
-    ifRefused(null),
-  );
+  const reply = await server.callIdempotent("PUBSUB", "NUMSUB", HELLO_CHANNEL)
+    .catch(ifRefused(null));
   return Array.isArray(reply) ? Number(byteStringOf(reply[1])) : 0;
 }

@@ -26,6 +26,10 @@ export function stop(text: string): Found {
   return [{ kind: "stop", text }];
 }
 
+export function note(text: string): Found {
+  return [{ kind: "note", text }];
+}
+
 export function loss(text: string): Found {
   return [{ kind: "loss", text, risk: "data" }];
 }

@@ -5,9 +5,8 @@
 
 import type { Server } from "../common/server.ts";
 import { count } from "../common/words.ts";
-import { isOnDisk } from "./datatypes.ts";
 import type { ServerFacts } from "./facts.ts";
-import { type Found, loss } from "./finding.ts";
+import { type Found, loss, note, stop } from "./finding.ts";
 
 const SETTING = "json-export-format";
 const MODULE_FORMAT = "redisjson";
@@ -39,24 +38,20 @@ export async function useModuleFormat(server: Server): Promise<void> {
 export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
   if (!aikv.info.isAikv || redis.info.isAikv) return [];
   if (needsModuleFormat(aikv, redis)) {
-    return [{
-      kind: "note",
-      text:
-        `AiKv will be set to ${MODULE_SETTING}, so that ${redis.info.product} receives JSON documents in the RedisJSON format.`,
-    }];
+    return note(
+      `AiKv will be set to ${MODULE_SETTING}, so that ${redis.info.product} receives JSON documents in the RedisJSON format.`,
+    );
   }
   if (canKeepDocuments(aikv, redis)) return [];
   if (aikv.settings.get(SETTING) === MODULE_FORMAT) {
-    return [{
-      kind: "stop",
-      text:
-        `AiKv exports JSON documents for the RedisJSON module, which ${redis.info.product} does not have. ` +
+    return stop(
+      `AiKv exports JSON documents for the RedisJSON module, which ${redis.info.product} does not have. ` +
         `Load the module, or run CONFIG SET ${SETTING} aikv on AiKv.`,
-    }];
+    );
   }
   const documents = aikv.info.number("json_documents");
-  if (documents === 0 && !isOnDisk(aikv.info)) return [];
-  const amount = isOnDisk(aikv.info)
+  if (documents === 0 && !aikv.info.isLsm) return [];
+  const amount = aikv.info.isLsm
     ? "JSON documents, if any"
     : count(documents, "JSON document");
   return loss(

@@ -8,11 +8,16 @@
 import { fromText } from "../../base/byte_string.ts";
 import type { Address } from "../common/address.ts";
 import type { Screen } from "../common/screen.ts";
-import { type Info, Server, ServerError } from "../common/server.ts";
+import {
+  ignoreServerError,
+  type Info,
+  Server,
+  ServerError,
+} from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { check, checkCutover, isFollowing } from "./checks.ts";
 import { datatypeNotes } from "./datatypes.ts";
-import { factsOf, type ServerFacts } from "./facts.ts";
+import { factsOfBoth } from "./facts.ts";
 import { cutoverProblem, printFindings } from "./findings.ts";
 import { compareIndexes, needsSkipOption, SKIP_OPTION } from "./indexes.ts";
 import {
@@ -67,8 +72,8 @@ export async function move(
   parts: MovingParts,
   options: MovingOptions,
 ): Promise<number> {
-  const from = new Server(options.from, parts.connect);
-  const to = new Server(options.to, parts.connect);
+  using from = new Server(options.from, parts.connect);
+  using to = new Server(options.to, parts.connect);
   try {
     const isClustered = (await to.info()).number("cluster_enabled") === 1;
     if (!isClustered) return await new Move(parts, options, from, to).run();
@@ -83,9 +88,6 @@ export async function move(
     if (!(error instanceof ServerError)) throw error;
     parts.screen.line(error.message);
     return EXIT.unusable;
-  } finally {
-    from.close();
-    to.close();
   }
 }
 
@@ -113,7 +115,7 @@ class Move {
 
   async run(): Promise<number> {
     const { isSwitching } = this.#options;
-    const [from, to] = await this.#facts();
+    const [from, to] = await factsOfBoth(this.#from, this.#to, isSwitching);
     this.#screen.line(`Old: ${this.#from.name}, ${sizeText(from.info)}`);
     this.#screen.line(`New: ${this.#to.name}, ${sizeText(to.info)}`);
     if (isFollowing(to.info, from.info, this.#options.to)) {
@@ -161,16 +163,11 @@ class Move {
       await to.callIdempotent("REPLICAOF", ...master);
       await restoreLink(to, settings);
     };
-    try {
-      await to.callIdempotent(
-        "REPLICAOF",
-        fromText(from.host),
-        String(from.port),
-      );
-    } catch (error) {
-      await restoreLink(to, settings);
-      throw error;
-    }
+    await to.callIdempotent("REPLICAOF", fromText(from.host), `${from.port}`)
+      .catch(async (error) => {
+        await restoreLink(to, settings);
+        throw error;
+      });
   }
 
   /** Shows how things stand; undefined when it is time to switch. */
@@ -260,17 +257,10 @@ class Move {
     return this.#options.endsInSync ? EXIT.done : "watch";
   }
 
-  async #facts(): Promise<[from: ServerFacts, to: ServerFacts]> {
-    const { isSwitching } = this.#options;
-    return [
-      await factsOf(this.#from, { isOld: true, isSwitching }),
-      await factsOf(this.#to, { isOld: false, isSwitching }),
-    ];
-  }
-
   async #cutoverProblem(): Promise<string | undefined> {
-    const findings = checkCutover(...await this.#facts(), this.#options);
-    return cutoverProblem(findings, this.#options);
+    const options = this.#options;
+    const facts = await factsOfBoth(this.#from, this.#to, options.isSwitching);
+    return cutoverProblem(checkCutover(...facts, options), options);
   }
 
   async #switch(): Promise<number> {
@@ -284,19 +274,15 @@ class Move {
       );
     }
     const settings = await prepareLink(from, options.to);
-    let heldMs: number;
-    try {
-      const parts = { ...this.#parts, from, to };
-      heldMs = await switchOver(
-        parts,
-        address,
-        options.holdMs,
-        () => this.#cutoverProblem(),
-      );
-    } catch (error) {
+    const heldMs = await switchOver(
+      { ...this.#parts, from, to },
+      address,
+      options.holdMs,
+      () => this.#cutoverProblem(),
+    ).catch(async (error) => {
       await restoreLink(from, settings);
       throw error;
-    }
+    });
     this.#screen.line(
       `Switched: ${to.name} is the master. Writes were paused for ${
         Math.ceil(heldMs)
@@ -304,11 +290,14 @@ class Move {
     );
     await passReceipts(from, to);
     await this.#confirmWayBack(address);
-    await this.#remember(to, "");
-    await this.#remember(
-      from,
-      `, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}"`,
-    );
+    // Each writes its role to its configuration file.
+    await to.callIdempotent("CONFIG", "REWRITE").catch(ignoreServerError);
+    await from.callIdempotent("CONFIG", "REWRITE").catch((error) => {
+      ignoreServerError(error);
+      this.#screen.line(
+        `${from.name} has no writable configuration file, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}".`,
+      );
+    });
     return EXIT.done;
   }
 
@@ -333,19 +322,6 @@ class Move {
     this.#screen.line(
       `The old server is not yet replicating from the new one at ${address.host}:${address.port}; see its log for the reason. Until it is, switching back would lose new writes.`,
     );
-  }
-
-  /** Has a server write its role to its configuration file. */
-  async #remember(server: Server, consequence: string): Promise<void> {
-    try {
-      await server.callIdempotent("CONFIG", "REWRITE");
-    } catch (error) {
-      if (!(error instanceof ServerError)) throw error;
-      if (consequence === "") return;
-      this.#screen.line(
-        `${server.name} has no writable configuration file${consequence}.`,
-      );
-    }
   }
 }
 

@@ -65,10 +65,9 @@ export async function switchOver(
   findProblem?: () => Promise<string | undefined>,
 ): Promise<number> {
   const { from, clock } = cutover;
-  await saveFirst(cutover);
-  const problem = await findProblem?.().catch((error) => {
-    throw switchErrorOf(error);
-  });
+  const problem = await saveFirst(cutover).then(findProblem).catch(
+    throwSwitchError,
+  );
   if (problem !== undefined) throw new SwitchError(problem);
   const startMs = clock.monotonicMs();
   const deadlineMs = startMs + holdMs;
@@ -96,7 +95,7 @@ export async function switchOver(
     }
   } catch (error) {
     await restore(cutover);
-    throw switchErrorOf(error);
+    throwSwitchError(error);
   }
   if (!await promote(cutover)) {
     await restore(cutover);
@@ -109,32 +108,28 @@ export async function switchOver(
   return clock.monotonicMs() - startMs;
 }
 
-async function saveFirst({ to, sleep, isInterrupted }: Cutover): Promise<void> {
-  try {
-    await awaitDisk(to, (durationMs) => {
-      if (isInterrupted()) {
-        throw new SwitchError("The cutover was interrupted.");
-      }
-      return sleep(durationMs);
-    });
-  } catch (error) {
-    throw switchErrorOf(error);
-  }
+async function saveFirst(cutover: Cutover): Promise<undefined> {
+  await awaitDisk(cutover.to, (durationMs) => {
+    checkInterrupt(cutover);
+    return cutover.sleep(durationMs);
+  });
 }
 
-function switchErrorOf(error: unknown): SwitchError {
-  if (error instanceof SwitchError) return error;
-  if (error instanceof ServerError) return new SwitchError(error.message);
-  throw error;
+/** Throws {@linkcode SwitchError} if the user wants to end the program. */
+export function checkInterrupt({ isInterrupted }: Cutover<unknown>): void {
+  if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
+}
+
+/** Throws an error again, that of a server as a {@linkcode SwitchError}. */
+export function throwSwitchError(error: unknown): never {
+  throw error instanceof ServerError ? new SwitchError(error.message) : error;
 }
 
 /** Resolves to the end of the old server's stream once the new one has it all. */
-async function catchUp(
-  { from, to, clock, sleep, isInterrupted }: Cutover,
-  deadlineMs: number,
-): Promise<number> {
+async function catchUp(cutover: Cutover, deadlineMs: number): Promise<number> {
+  const { from, to, clock, sleep } = cutover;
   while (true) {
-    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
+    checkInterrupt(cutover);
     const offset = (await from.info()).number("master_repl_offset");
     const info = await to.info();
     const isLinked = info.get("master_link_status") === "up";

@@ -1,17 +1,13 @@
 /** Table of the nodes of a cluster on this machine. */
 
-import { NODE_FIELD, nodeFieldsOf, nodeLineOf } from "../common/node_lines.ts";
+import { type NodeLine, parseNodeLines } from "../common/node_lines.ts";
 import type { ClusterFolder, LocalNode } from "./folder.ts";
 import type { NodeAccess } from "./host.ts";
 import { NodeClient, NodeError } from "./node_client.ts";
 import { replicationProblem } from "./replication.ts";
 
 /** Facts that a node tells of itself. */
-interface NodeReport {
-  readonly id: string;
-  /** The ID of its master; undefined if it is one. */
-  readonly master: string | undefined;
-  readonly slots: string;
+interface NodeReport extends NodeLine {
   readonly processId: string;
   readonly keys: number;
   readonly memory: string;
@@ -42,13 +38,13 @@ export async function statusText(
     const { name, settings } = nodes[index];
     const start = [name, String(settings.port)];
     if (typeof report === "string") return [...start, report];
-    const { processId, master, slots, keys, memory, problems } = report;
+    const { processId, master, slotsText, keys, memory, problems } = report;
     const role = master === undefined
       ? "master"
       : `replica of ${nameOf(master)}`;
     return [
       ...start,
-      ...[processId, role, slots, keys.toLocaleString("en-US"), memory],
+      ...[processId, role, slotsText, keys.toLocaleString("en-US"), memory],
       ...problems,
     ];
   });
@@ -71,13 +67,10 @@ async function ask(
     const info = await client.info("INFO");
     const cluster = await client.text("CLUSTER", "INFO");
     const nodes = await client.text("CLUSTER", "NODES");
-    const own = nodeFieldsOf(nodes).find((one) => nodeLineOf(one).isAsked)!;
-    const { id, master } = nodeLineOf(own);
+    const own = parseNodeLines(nodes).find(({ isAsked }) => isAsked)!;
     const replication = replicationProblem(node, info.text);
     return {
-      id,
-      master,
-      slots: own.slice(NODE_FIELD.slots).join(" "),
+      ...own,
       processId: info.get("process_id"),
       keys: info.keys,
       memory: info.get("used_memory_human"),

@@ -177,7 +177,7 @@ export class Archive {
 
   /** Yields segments in order, and reads ahead. */
   readSegments(names: readonly SegmentName[]): AsyncGenerator<Segment, void> {
-    return readAhead(names, streamBytes, (name) => this.readSegment(name));
+    return readAhead(names, (name) => this.readSegment(name), streamBytes);
   }
 
   writeSnapshot(snapshot: SnapshotName, header: SnapshotHeader): Promise<void> {
@@ -224,6 +224,6 @@ export class Archive {
 
   /** Yields chunks in order, and reads ahead. */
   readChunks(hashes: readonly string[]): AsyncGenerator<Uint8Array, void> {
-    return readAhead(hashes, () => CHUNK_BYTES, (hash) => this.readChunk(hash));
+    return readAhead(hashes, (hash) => this.readChunk(hash), () => CHUNK_BYTES);
   }
 }

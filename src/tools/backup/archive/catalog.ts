@@ -48,17 +48,6 @@ function byEpoch(a: { chain: string }, b: { chain: string }): number {
   return epochOf(a.chain) - epochOf(b.chain);
 }
 
-function byChain<Item extends { readonly chain: string }>(
-  items: readonly Item[],
-): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    if (!groups.has(item.chain)) groups.set(item.chain, []);
-    groups.get(item.chain)!.push(item);
-  }
-  return groups;
-}
-
 /**
  * Links the segments of a chain backwards from the latest. Segments may overlap: an upload
  * of a killed process can arrive after its successor has started from an earlier point.
@@ -83,8 +72,9 @@ export function catalogOf(objects: readonly StoredObject[]): Catalog {
   const segments = objects.flatMap(({ name }) => parseSegmentName(name) ?? []);
   const snapshots = objects.flatMap(({ name }) => parseSnapshotName(name) ?? [])
     .sort((a, b) => byEpoch(a, b) || byPoint(a, b));
-  const snapshotsByChain = byChain(snapshots);
-  const runs = [...byChain(segments)].flatMap(([chain, own]) =>
+  const snapshotsByChain = Map.groupBy(snapshots, ({ chain }) => chain);
+  const segmentsByChain = Map.groupBy(segments, ({ chain }) => chain);
+  const runs = [...segmentsByChain].flatMap(([chain, own]) =>
     link(own).map((linked, index, all): Run => {
       const { start } = linked[0];
       const { end } = linked.at(-1)!;

@@ -5,7 +5,7 @@
 
 import { epochOf } from "./objects.ts";
 import { type Window, windowsOf } from "./plan.ts";
-import type { Timeline } from "./timeline.ts";
+import { partOf, type Timeline } from "./timeline.ts";
 
 /** Clocks that differ by more than this disagree, and one that gains more has jumped. */
 export const SKEW_MS_MAX = 5000;
@@ -17,18 +17,12 @@ export interface Epoch extends Timeline {
 }
 
 /** The epochs that have objects, oldest first. */
-export function epochsOf({ runs, segments, snapshots }: Timeline): Epoch[] {
+export function epochsOf(timeline: Timeline): Epoch[] {
+  const { runs, snapshots } = timeline;
   const numbers = [...runs, ...snapshots].map(({ chain }) => epochOf(chain));
   return [...new Set(numbers)].sort((a, b) => a - b).map((epoch) => {
-    const isOwn = ({ chain }: { chain: string }): boolean =>
-      epochOf(chain) === epoch;
-    return {
-      epoch,
-      runs: runs.filter(isOwn),
-      segments: segments.filter(isOwn),
-      snapshots: snapshots.filter(isOwn),
-      windows: windowsOf(runs.filter(isOwn)),
-    };
+    const part = partOf(timeline, ({ chain }) => epochOf(chain) === epoch);
+    return { ...part, epoch, windows: windowsOf(part.runs) };
   });
 }
 

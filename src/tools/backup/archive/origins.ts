@@ -34,13 +34,8 @@ export async function originsOf(
 ): Promise<Origin[]> {
   let origins: Origin[] = [];
   let index = 0;
-  for await (
-    const address of readAhead(
-      tracks,
-      () => 0,
-      (one) => addressOf(archive, one),
-    )
-  ) {
+  const reads = readAhead(tracks, (one) => addressOf(archive, one));
+  for await (const address of reads) {
     const track = tracks[index++];
     const isServer = track.shard === STANDALONE;
     if (isServer && address === undefined) continue;

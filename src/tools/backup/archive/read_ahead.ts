@@ -7,12 +7,12 @@ export const READ_AHEAD_BYTES_MAX = 64 * 1024 * 1024;
  * Yields the result of `read` for each item. A failure is thrown when its item is due.
  * The number of reads grows with each result, so a caller that stops early wastes few.
  *
- * @param bytesOf the approximate size of a result; one over the limit is read alone
+ * @param bytesOf the approximate size of a result, unless all are small; one over the limit is read alone
  */
 export async function* readAhead<Item, Result>(
   items: readonly Item[],
-  bytesOf: (item: Item) => number,
   read: (item: Item) => Promise<Result>,
+  bytesOf: (item: Item) => number = () => 0,
 ): AsyncGenerator<Result, void> {
   const reads: Promise<Result>[] = [];
   let bytes = 0;

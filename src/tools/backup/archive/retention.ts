@@ -85,7 +85,6 @@ async function unusedChunks(
   const shards = new Set<string>();
   const headers = readAhead(
     kept,
-    () => 0,
     async (one) => ({ ...one, ...await archive.readSnapshot(one) }),
   );
   for await (const { chain, files } of headers) {

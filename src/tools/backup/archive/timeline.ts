@@ -40,6 +40,18 @@ export interface Timeline extends Catalog {
   readonly runs: readonly Track[];
 }
 
+/** The part of a timeline that belongs to some chains. */
+export function partOf(
+  { runs, segments, snapshots }: Timeline,
+  isOwn: (item: { chain: string }) => boolean,
+): Timeline {
+  return {
+    runs: runs.filter(isOwn),
+    segments: segments.filter(isOwn),
+    snapshots: snapshots.filter(isOwn),
+  };
+}
+
 /** Whether two records of slots differ only in their points. */
 export function haveSameSlots(a: Slots, b: Slots): boolean {
   return a.owned === b.owned && a.importing === b.importing &&
@@ -66,14 +78,13 @@ async function readAllChanges(
   const names = runs.flatMap(({ segments }) =>
     segments.filter(({ hasChanges }, index) => index === 0 || hasChanges)
   );
-  const all = new Map<SegmentName, Changes>();
   const reads = readAhead(
     names,
-    streamBytes,
     (one) => readChanges(archive, one),
+    streamBytes,
   );
-  for await (const changes of reads) all.set(names[all.size], changes);
-  return all;
+  const all = await Array.fromAsync(reads);
+  return new Map(names.map((name, index) => [name, all[index]]));
 }
 
 /** The parts of a run between its unreadable headers; the second value says whether to try again. */

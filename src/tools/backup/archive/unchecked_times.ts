@@ -82,8 +82,8 @@ export async function jumpTexts(
     );
     const reads = readAhead(
       long,
-      ([, name]) => streamBytes(name),
       ([index]) => jumpsIn(archive, track, index),
+      ([, name]) => streamBytes(name),
     );
     const shard = shardText(track.shard);
     for await (const jumps of reads) {

@@ -32,11 +32,10 @@ export class Holds {
     request: (node: SourceNode) => Promise<void>,
   ): void {
     const address = addressText(endpoint);
-    const member = this.#members.get(address) ?? {
+    const member = this.#members.getOrInsertComputed(address, () => ({
       node: new SourceNode(endpoint, this.#parts.connect),
       pending: undefined,
-    };
-    this.#members.set(address, member);
+    }));
     // The log reports an unusable master, and a replica may be down or a Redis.
     member.pending ??= request(member.node).catch(ignoreServerError).finally(
       () => member.pending = undefined,
@@ -64,7 +63,7 @@ export class Holds {
     }
     for (const [address, { node, pending }] of this.#members) {
       if (addresses.has(address) || pending !== undefined) continue;
-      node.server.close();
+      node.close();
       this.#members.delete(address);
     }
   }
@@ -77,11 +76,8 @@ export class Holds {
   /** Lets all nodes forget the stream. */
   async release(): Promise<void> {
     await this.settle();
-    for (const { node: { server } } of this.#members.values()) {
-      this.#send(
-        server.endpoint,
-        (node) => node.release(this.#parts.archiveId),
-      );
+    for (const { node } of this.#members.values()) {
+      this.#send(node.endpoint, () => node.release(this.#parts.archiveId));
     }
     await this.settle();
   }

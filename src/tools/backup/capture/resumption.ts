@@ -77,10 +77,9 @@ export async function resume(
     }
   }
   await Promise.all(shards.map(async ({ id, master }) => {
-    const node = new SourceNode(master, connect);
+    using node = new SourceNode(master, connect);
     // The shard's log reports a master that does not answer.
     await clocks.read(id, node).catch(ignoreServerError);
-    node.server.close();
   }));
   return { previous, clocks, programMs };
 }

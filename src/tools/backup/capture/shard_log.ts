@@ -109,7 +109,7 @@ export class ShardLog {
         if (hasRoom) problems.clear(this.#reading);
       } catch (error) {
         problems.note(this.#reading, error);
-        this.#node?.server.close();
+        this.#node?.close();
         this.#node = undefined;
         pauseMs = RETRY_MS;
       }
@@ -117,7 +117,7 @@ export class ShardLog {
       if (pauseMs > 0 && !isLast) await sleep(pauseMs);
     }
     problems.forget(this.#reading);
-    this.#node?.server.close();
+    this.#node?.close();
     this.#isReading = false;
     this.#wake();
   }
@@ -139,7 +139,7 @@ export class ShardLog {
   async #beginChain(node: SourceNode): Promise<Chain> {
     const { archiveId, clocks, guard, platform, programMs } = this.#parts;
     const shard = this.shard.id;
-    await guard.confirm({ ...this.shard, master: node.server.endpoint });
+    await guard.confirm({ ...this.shard, master: node.endpoint });
     const askedMs = programMs();
     const { id, offset, timeMs: serverMs } = await node.begin(archiveId);
     clocks.observe(shard, { serverMs, askedMs, answeredMs: programMs() });

@@ -53,7 +53,6 @@ export class SnapshotUpload {
   readonly #log: ShardLog;
   readonly #chain: Chain;
   readonly #master: Endpoint;
-  readonly #node: SourceNode;
   /** The names of the chunks that need no upload. */
   #known = new Set<string>();
 
@@ -62,7 +61,6 @@ export class SnapshotUpload {
     this.#log = log;
     this.#chain = chain;
     this.#master = log.shard.master;
-    this.#node = new SourceNode(this.#master, parts.connect);
   }
 
   /**
@@ -73,29 +71,26 @@ export class SnapshotUpload {
   async run(isFull: boolean): Promise<SnapshotName> {
     const { archive, clocks } = this.#parts;
     const { shiftMs, position: before } = this.#chain;
-    try {
-      const { engine, databases } = await this.#node.status();
-      const chunks = isFull ? [] : await archive.storage.list(CHUNKS);
-      this.#known = new Set(chunks.map(({ name }) => name));
-      const { position, files } = engine === "lsm"
-        ? await this.#takeTables()
-        : await this.#takeRdb();
-      // If the clock has jumped meanwhile, the snapshot's time is not one of its chain.
-      // The first connection may have timed out during the transfer.
-      this.#node.server.close();
-      await clocks.read(this.#log.shard.id, this.#node);
-      this.#checkChain();
-      const { offset } = position;
-      const timeMs = Math.max(position.timeMs + shiftMs, before.timeMs + 1);
-      await this.#awaitLog({ ...position, timeMs });
-      const snapshot = { chain: this.#chain.name, offset, timeMs };
-      const source = addressText(this.#master);
-      const header = { engine, databases, source, files };
-      await this.#store(() => archive.writeSnapshot(snapshot, header));
-      return snapshot;
-    } finally {
-      this.#node.server.close();
-    }
+    using node = new SourceNode(this.#master, this.#parts.connect);
+    const { engine, databases } = await node.status();
+    const chunks = isFull ? [] : await archive.storage.list(CHUNKS);
+    this.#known = new Set(chunks.map(({ name }) => name));
+    const { position, files } = engine === "lsm"
+      ? await this.#takeTables(node)
+      : await this.#takeRdb(node);
+    // If the clock has jumped meanwhile, the snapshot's time is not one of its chain.
+    // The first connection may have timed out during the transfer.
+    node.close();
+    await clocks.read(this.#log.shard.id, node);
+    this.#checkChain();
+    const { offset } = position;
+    const timeMs = Math.max(position.timeMs + shiftMs, before.timeMs + 1);
+    await this.#awaitLog({ ...position, timeMs });
+    const snapshot = { chain: this.#chain.name, offset, timeMs };
+    const source = addressText(this.#master);
+    const header = { engine, databases, source, files };
+    await this.#store(() => archive.writeSnapshot(snapshot, header));
+    return snapshot;
   }
 
   /** Throws if the chain has ended, since the snapshot would be of no use. */
@@ -161,7 +156,7 @@ export class SnapshotUpload {
 
   // ------------------------------------------------------------ memory engine
 
-  async #takeRdb(): Promise<Taken> {
+  async #takeRdb(node: SourceNode): Promise<Taken> {
     const { open, platform: { clock } } = this.#parts;
     let heardMs = clock.monotonicMs();
     const session = silentSession(
@@ -174,7 +169,7 @@ export class SnapshotUpload {
     try {
       const { id, offset } = await this.#requestRdb(session);
       // This is a little later than the snapshot, and the log covers the difference.
-      const { nowMs } = await this.#node.status();
+      const { nowMs } = await node.status();
       const transfer = await Transfer.begin(session.input);
       this.totalBytes = transfer.totalBytes;
       const chunks = await this.#storeFile(async () =>
@@ -234,8 +229,7 @@ export class SnapshotUpload {
     }
   }
 
-  async #takeTables(): Promise<Taken> {
-    const node = this.#node;
+  async #takeTables(node: SourceNode): Promise<Taken> {
     const previous = await this.#previousTables();
     const checkpoint = await this.#poll(() => node.checkpoint(), WAIT_MS);
     for (const file of checkpoint.files) this.totalBytes += file.sizeBytes;

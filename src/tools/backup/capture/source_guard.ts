@@ -109,6 +109,6 @@ export class SourceGuard {
     }
     chain.cluster = isGiven && this.#admitted!.lineage?.cluster;
     ownership.note(chain.name, id, chain.cluster);
-    ownership.address = addressText(node.server.endpoint);
+    ownership.address = addressText(node.endpoint);
   }
 }

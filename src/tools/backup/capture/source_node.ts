@@ -94,20 +94,14 @@ function ifUnknown(error: unknown): undefined {
 }
 
 /** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
-export class SourceNode {
-  readonly server: Server;
-
-  constructor(endpoint: Endpoint, connect: Connect) {
-    this.server = new Server(endpoint, connect);
-  }
-
+export class SourceNode extends Server {
   async #call(...args: readonly (string | number)[]): Promise<RespReply> {
     try {
-      return await this.server.call("ARCHIVE", ...args.map(String));
+      return await this.call("ARCHIVE", ...args.map(String));
     } catch (error) {
       if (!/unknown command/.test((error as Error).message)) throw error;
       throw new ServerError(
-        `${this.server.name} is not AiKv, so use redis-cli --rdb.`,
+        `${this.name} is not AiKv, so use redis-cli --rdb.`,
       );
     }
   }
@@ -117,7 +111,7 @@ export class SourceNode {
       "STATUS",
     ) as Replies;
     const endpointOf = ([host, port]: readonly string[]): Endpoint => (
-      { ...this.server.endpoint, host, port: Number(port) }
+      { ...this.endpoint, host, port: Number(port) }
     );
     const address = byteStringsOf(master);
     return {
@@ -134,7 +128,7 @@ export class SourceNode {
   async candidate(
     ancestor: Ancestor,
   ): Promise<Candidate> {
-    const address = addressText(this.server.endpoint);
+    const address = addressText(this.endpoint);
     const shards = (await this.status()).shards.map(([id]) => id);
     const reply = await this.#call(
       "LINEAGE",
@@ -195,7 +189,7 @@ export class SourceNode {
     const [end, remainingBytes, stream, marks, slots, definitions = []] =
       reply as Replies;
     if (stream instanceof RespError || marks instanceof RespError) {
-      throw new ServerError(`${this.server.name} is out of memory`);
+      throw new ServerError(`${this.name} is out of memory`);
     }
     const changes = (slots as Replies).map(slotsOf);
     return {
@@ -231,10 +225,6 @@ export async function askNode<Answer>(
   connect: Connect,
   ask: (node: SourceNode) => Promise<Answer>,
 ): Promise<Answer> {
-  const node = new SourceNode(endpoint, connect);
-  try {
-    return await node.server.retry(() => ask(node));
-  } finally {
-    node.server.close();
-  }
+  using node = new SourceNode(endpoint, connect);
+  return await node.retry(() => ask(node));
 }

@@ -49,7 +49,7 @@ export class Topology {
     const first = isInDoubt && isCluster ? ++this.#turn % known.length : 0;
     const endpoints = [...known.slice(first), ...known.slice(0, first)];
     if (this.#informant !== undefined && !isInDoubt) {
-      endpoints.unshift(this.#informant.server.endpoint);
+      endpoints.unshift(this.#informant.endpoint);
     }
     let problem: ServerError | undefined;
     for (const endpoint of [...endpoints, this.#seed]) {
@@ -64,11 +64,11 @@ export class Topology {
   }
 
   async #ask(endpoint: Endpoint, hops: number): Promise<readonly Shard[]> {
-    const current = this.#informant?.server.endpoint;
+    const current = this.#informant?.endpoint;
     if (
       current === undefined || addressText(current) !== addressText(endpoint)
     ) {
-      this.close();
+      this.#informant?.close();
       this.#informant = new SourceNode(endpoint, this.#connect);
     }
     const node = this.#informant!;
@@ -78,16 +78,12 @@ export class Topology {
       return [{ id: STANDALONE, master: endpoint, replicas: status.replicas }];
     }
     if (hops > 0) return await this.#ask(status.master, hops - 1);
-    throw new ServerError(`${node.server.name} leads to no master`);
-  }
-
-  close(): void {
-    this.#informant?.server.close();
+    throw new ServerError(`${node.name} leads to no master`);
   }
 }
 
 async function shardsOf(
-  { server }: SourceNode,
+  server: SourceNode,
   status: Status,
 ): Promise<Shard[]> {
   const text = byteStringOf(await server.call("CLUSTER", "NODES"));

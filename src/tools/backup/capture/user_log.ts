@@ -61,11 +61,11 @@ export class UserLog {
   }
 
   #nodeAt(endpoint: Endpoint): SourceNode {
-    const known = this.#node?.server.endpoint;
+    const known = this.#node?.endpoint;
     if (known?.host === endpoint.host && known.port === endpoint.port) {
       return this.#node!;
     }
-    this.#node?.server.close();
+    this.#node?.close();
     return this.#node = new SourceNode(endpoint, this.#parts.connect);
   }
 
@@ -82,7 +82,7 @@ export class UserLog {
   }
 
   /** None if the server refuses, so that no restore takes outdated users for current ones. */
-  async #usersOf({ server }: SourceNode): Promise<StoredName[]> {
+  async #usersOf(server: SourceNode): Promise<StoredName[]> {
     if (this.#isRefused) return [];
     try {
       return byteStringsOf(await server.call("ACL", "LIST")).map(encodeName);

@@ -10,7 +10,7 @@ import {
 } from "../../common/cluster/target_limits.ts";
 import { payloadKind, type SnapshotKey } from "../../follow/mod.ts";
 import { keyText } from "../words.ts";
-import { engineOf, overheadBytes } from "./inventory.ts";
+import { overheadBytes } from "./inventory.ts";
 
 /** The length and the line ends of an argument in RESP, at most. */
 const FRAMING_BYTES = 16;
@@ -126,7 +126,7 @@ export class Demand {
 
   /** The memory or disk space that an emptied server lacks, by estimate. Each text continues its name. */
   shortages(info: Info): string[] {
-    const isLsm = engineOf(info) === "lsm";
+    const { isLsm } = info;
     const dataBytes =
       Math.max(this.memoryBytes, this.#chunked.bytes) * (1 + SLACK_SHARE) +
       SLACK_BYTES + QUERY_FACTOR * this.#command.bytes + overheadBytes(info);

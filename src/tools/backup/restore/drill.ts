@@ -21,7 +21,7 @@ function settingsFor(
 ): PrivateSettings {
   const inventories = staged.map(({ inventory }) => inventory);
   const usesLsm = isOnDisk ||
-    inventories.some(({ engine }) => engine === "lsm");
+    inventories.some(({ isLsm }) => isLsm);
   return {
     engine: usesLsm ? "lsm" : "memory",
     databases: inventories.flatMap(({ counts }) => [...counts.keys()]).reduce(
@@ -72,17 +72,15 @@ export async function drill(
     parts.platform.clock.nowMs(),
   );
   const staging = new Staging(parts, workDirectory, stagesOnDisk, []);
-  let process: PrivateServer | undefined;
-  let target: Target | undefined;
   try {
     const staged = await stagePoint(parts, staging, archive, chosen);
-    process = staging.startEmpty(
+    await using process = staging.startEmpty(
       "the drill",
       settingsFor(staged, stagesOnDisk),
     );
     await process.poll("Starting", (info) => 1 - info.number("loading"));
     const { open, connect, server } = process;
-    target = await Target.open(
+    using target = await Target.open(
       { ...parts, open, connect },
       server.endpoint,
       false,
@@ -99,8 +97,6 @@ export async function drill(
     if (omissions.size > 0) throw new Omissions(omissions);
     screen.line("The restore drill succeeded.");
   } finally {
-    target?.close();
-    await process?.stop();
     staging.close();
   }
 }

@@ -35,7 +35,7 @@ export interface CrossSlotRule {
 
 /** The keys that have not expired. */
 export interface Inventory {
-  readonly engine: "memory" | "lsm";
+  readonly isLsm: boolean;
   /** By database and by the reply to `TYPE`, their number. */
   readonly counts: Map<number, Map<string, number>>;
   /** By slot, their `used_memory` with the memory engine, indexes included. An estimate. */
@@ -55,11 +55,6 @@ export function overheadBytes(info: Info): number {
       info.number("mem_replication_backlog"),
       info.number("repl_backlog_size"),
     );
-}
-
-/** The storage engine of an AiKv. */
-export function engineOf(info: Info): "memory" | "lsm" {
-  return info.get("lsm_file_bytes") === "" ? "memory" : "lsm";
 }
 
 /** Sends commands together, and passes each reply to `take`, during which it is valid. */
@@ -91,7 +86,7 @@ function callAll(
 
 /** Adds some keys of a database. */
 async function addKeys(
-  { engine, counts, slotBytes, crossSlotRules }: Inventory,
+  { isLsm, counts, slotBytes, crossSlotRules }: Inventory,
   pipeline: Pipeline,
   db: number,
   names: readonly Uint8Array[],
@@ -115,14 +110,14 @@ async function addKeys(
           }
         }
       }]);
-    } else if (engine === "lsm" && type === "string") {
+    } else if (isLsm && type === "string") {
       // The pages of a string leave out its runs of zeros.
       details.push([
         ["STRLEN", source],
         (length) =>
           slotBytes[slot] += Math.max(0, Number(lineOf(length)) - bytes),
       ]);
-    } else if (engine === "lsm" && bytes >= PAGED_BYTES_MIN) {
+    } else if (isLsm && bytes >= PAGED_BYTES_MIN) {
       slotBytes[slot] += bytes * (UNPAGED_FACTOR - 1);
     }
   };
@@ -143,7 +138,7 @@ async function addKeys(
 
 /** `MEMORY USAGE` samples large values and omits tables and indexes, which the server's totals correct. */
 function calibrate(
-  { engine, slotBytes }: Inventory,
+  { isLsm, slotBytes }: Inventory,
   info: Info,
   scannedKeys: number,
 ): void {
@@ -151,7 +146,7 @@ function calibrate(
   if (sum === 0) return;
   const guess = sum * TABLE_FACTOR +
     info.number("search_used_memory_indexes") * scannedKeys / info.keys;
-  const used = engine === "lsm"
+  const used = isLsm
     ? guess
     : Math.max(0, info.number("used_memory") - overheadBytes(info));
   // A replica keeps expired keys in its memory, but does not list them.
@@ -177,7 +172,7 @@ export async function takeInventory(
   const { keys } = info;
   const pipeline = new Pipeline(await process.open());
   const inventory: Inventory = {
-    engine: engineOf(info),
+    isLsm: info.isLsm,
     counts: new Map(),
     slotBytes: new Float64Array(SLOTS),
     indexBytes: info.number("search_used_memory_indexes"),
@@ -207,7 +202,7 @@ export async function takeInventory(
       } while (cursor !== "0");
     }
   } finally {
-    pipeline.close("no longer needed");
+    pipeline.close();
   }
   calibrate(inventory, info, scannedKeys);
   return inventory;

@@ -18,6 +18,7 @@ import {
   type Source,
 } from "../archive/plan.ts";
 import {
+  partOf,
   readTimeline,
   type Timeline,
   type Track,
@@ -238,13 +239,7 @@ async function ofSource(
     throw new Refusal([problem, ...originLines(origins)].join("\n"));
   }
   const chains = new Set(named[0].tracks.map(({ chain }) => chain));
-  const isOwn = ({ chain }: { chain: string }): boolean => chains.has(chain);
-  const { runs, segments, snapshots } = timeline;
-  return {
-    runs: runs.filter(isOwn),
-    segments: segments.filter(isOwn),
-    snapshots: snapshots.filter(isOwn),
-  };
+  return partOf(timeline, ({ chain }) => chains.has(chain));
 }
 
 /** Resolves to the point, and the tracks among which it was sought. Rejects with `Refusal` if the archive cannot restore it. */

@@ -56,12 +56,11 @@ class Preflight {
   }
 
   async run(): Promise<void> {
-    const { cluster } = this.#target;
     this.#apportion();
     await this.#readKeys();
-    await cluster.tell(
-      cluster.map.masters,
-      (server, node) => this.#checkMaster(server, node),
+    const { cluster } = this.#target;
+    await cluster.tellMasters((server, node) =>
+      this.#checkMaster(server, node)
     );
   }
 

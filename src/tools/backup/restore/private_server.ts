@@ -147,7 +147,7 @@ export class PrivateServer {
   }
 
   /** Resolves when the process has ended. */
-  async stop(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await this.server.call("SHUTDOWN", "NOSAVE", "NOW", "FORCE").catch(
       () => {},
     );

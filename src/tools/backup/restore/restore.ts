@@ -85,17 +85,12 @@ async function stagingFor(
   cluster: Cluster,
   { workDirectory, stagesOnDisk }: StagingOptions,
 ): Promise<Staging> {
-  const { masters } = cluster.map;
-  const [settings] =
-    (await cluster.tell(masters.slice(0, 1), (server) => server.settings()))
-      .values();
+  const settings = await cluster.tellOne((server) => server.settings());
   const lines = [...settings]
     .filter(([name, value]) => ENCODING.test(name) && /^\d+$/.test(value))
     .map((setting) => setting.join(" "));
-  const infos = await cluster.tell(masters, (server) => server.info());
-  return [...infos.values()].some((info) =>
-      info.number("lsm_max_disk_bytes") > 0
-    )
+  const infos = await cluster.tellMasters((server) => server.info());
+  return infos.some((info) => info.number("lsm_max_disk_bytes") > 0)
     ? new Staging(parts, workDirectory, true, [...lines, MEASURING])
     : new Staging(parts, workDirectory, stagesOnDisk, lines);
 }
@@ -121,7 +116,6 @@ export async function restore(
     : undefined;
   if (acl !== undefined) await checkUsers(cluster, acl.users);
   const staging = await stagingFor(parts, cluster, options);
-  let target: Target | undefined;
   try {
     const staged = chosen === undefined
       ? []
@@ -129,7 +123,7 @@ export async function restore(
     for (const path of options.rdbFiles) {
       staged.push(await staging.addFile(path));
     }
-    target = await Target.open(parts, to, isReplacing);
+    using target = await Target.open(parts, to, isReplacing);
     await preflight(parts, target, staged, options.isForced);
     await target.confirm();
     checkInterrupt(parts);
@@ -163,7 +157,6 @@ export async function restore(
     ]);
     if (omissions.size > 0) throw new Omissions(omissions);
   } finally {
-    target?.close();
     staging.close();
   }
 }

@@ -118,7 +118,7 @@ export class StagingServer {
 
   /** Resolves when the process has ended. */
   async stop(): Promise<void> {
-    await this.#process.stop();
+    await this.#process[Symbol.asyncDispose]();
     await this.#feed.close();
   }
 }

@@ -52,8 +52,10 @@ async function sum(
   cluster: Cluster,
   ask: (server: Server) => Promise<number>,
 ): Promise<number> {
-  const answers = await cluster.tell(cluster.map.masters, ask);
-  return [...answers.values()].reduce((sum, number) => sum + number, 0);
+  return (await cluster.tellMasters(ask)).reduce(
+    (sum, number) => sum + number,
+    0,
+  );
 }
 
 /**
@@ -197,25 +199,20 @@ export class Target {
 
   /** Does all that must precede the keys; resolves to the problems. */
   async #prepare(staged: readonly Part[]): Promise<string[]> {
-    const omissions: string[] = [];
-    if (this.isReplacing) await this.#broadcast(EMPTYING);
-    if (this.dropsDefinitions) {
-      omissions.push(
-        ...await this.#define((server) => copyDefinitions([], server)),
-      );
-    }
     const { cluster } = this;
-    await cluster.tell(
-      cluster.map.masters,
-      (server) => untilWritable(this.#parts, server),
-    );
+    if (this.isReplacing) await this.#broadcast(EMPTYING);
+    // One node changes the search definitions for all.
+    const omissions = this.dropsDefinitions
+      ? await cluster.tellOne((server) => copyDefinitions([], server))
+      : [];
+    await cluster.tellMasters((server) => untilWritable(this.#parts, server));
     // These indexes would miss the keys. The others are built faster afterwards, when problems are reported.
     for (const { definitions } of staged) {
       const early = definitions.filter(([command, ...words]) =>
         command === "FT.CREATE" &&
         words.some((word) => /^SKIPINITIALSCAN$/i.test(word))
       );
-      await this.#define((server) => defineMissing(early, server));
+      await cluster.tellOne((server) => defineMissing(early, server));
     }
     return omissions;
   }
@@ -223,23 +220,19 @@ export class Target {
   /** Does all that follows the keys, until they are on disk; resolves to the problems. */
   async #complete(staged: readonly Part[]): Promise<string[]> {
     const { masters } = this.cluster.map;
-    const group = this.cluster.groupOf(masters);
+    using group = this.cluster.groupOf(masters);
     const omissions: string[] = [];
-    try {
-      // Only the connection that has made the definitions can wait for their sync.
-      await group.each(async (server, node) => {
-        for (const { definitions } of node === masters[0] ? staged : []) {
-          omissions.push(...await defineMissing(definitions, server));
-        }
-      });
-      await group.each(async (server, node) => {
-        await untilSettled(this.#parts, server);
-        await makeDurable(this.#parts, server, this.links.get(node)!);
-      });
-      return omissions;
-    } finally {
-      group.close();
-    }
+    // Only the connection that has made the definitions can wait for their sync.
+    await group.each(async (server, node) => {
+      for (const { definitions } of node === masters[0] ? staged : []) {
+        omissions.push(...await defineMissing(definitions, server));
+      }
+    });
+    await group.each(async (server, node) => {
+      await untilSettled(this.#parts, server);
+      await makeDurable(this.#parts, server, this.links.get(node)!);
+    });
+    return omissions;
   }
 
   async #sendKeys(
@@ -284,15 +277,6 @@ export class Target {
     }
   }
 
-  /** Changes the search definitions, which one node does for all; resolves to the problems. */
-  async #define(
-    change: (server: Server) => Promise<string[]>,
-  ): Promise<string[]> {
-    const { cluster } = this;
-    const answers = await cluster.tell(cluster.map.masters.slice(0, 1), change);
-    return [...answers.values()].flat();
-  }
-
   /** A large value is built by commands, so that neither side holds all of it at once. */
   async #sendPiece(
     link: TargetLink,
@@ -310,7 +294,7 @@ export class Target {
     }
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     for (const link of this.links.values()) link.close();
   }
 }

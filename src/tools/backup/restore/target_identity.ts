@@ -42,7 +42,7 @@ async function describe(
   node: SourceNode,
   { ancestor }: Ownership,
 ): Promise<Node> {
-  const info = await node.server.info();
+  const info = await node.info();
   const ids = ["master_replid", "master_replid2"].map((name) => info.get(name));
   // A Redis has no ARCHIVE command.
   const unknown = { address: undefined, shards: [], lineage: undefined };

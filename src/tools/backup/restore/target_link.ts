@@ -112,6 +112,6 @@ export class TargetLink {
 
   close(): void {
     clearInterval(this.#watchdog);
-    this.#pipeline.close("no longer needed");
+    this.#pipeline.close();
   }
 }

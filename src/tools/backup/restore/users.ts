@@ -50,7 +50,7 @@ export async function checkUsers(
   cluster: Cluster,
   users: readonly User[],
 ): Promise<void> {
-  await cluster.tell(cluster.map.masters, async (server) => {
+  await cluster.tellMasters(async (server) => {
     for (const user of users) {
       await server.call("ACL", "SETUSER", ...user, INVALID_RULE).catch(
         (error) => {
@@ -93,22 +93,18 @@ export async function restoreUsers(
       failures.set(server, error.message);
     }
   };
-  const group = cluster.groupOf(cluster.nodes);
-  try {
-    // A change on one node can reach all, so each connection logs in before the first.
-    await group.each((server) => server.call("PING").catch(() => {}));
-    for (
-      const some of [users.filter((one) => !isOwn(one)), users.filter(isOwn)]
-    ) {
-      // Nodes that changed one user at the same time would contend for its entry.
-      await group.each((server) => turn = turn.then(() => set(server, some)));
-    }
-    await group.each((server) =>
-      server.call("ACL", "SAVE").catch(() => isSaved = false)
-    );
-  } finally {
-    group.close();
+  using group = cluster.groupOf(cluster.nodes);
+  // A change on one node can reach all, so each connection logs in before the first.
+  await group.each((server) => server.call("PING").catch(() => {}));
+  for (
+    const some of [users.filter((one) => !isOwn(one)), users.filter(isOwn)]
+  ) {
+    // Nodes that changed one user at the same time would contend for its entry.
+    await group.each((server) => turn = turn.then(() => set(server, some)));
   }
+  await group.each((server) =>
+    server.call("ACL", "SAVE").catch(() => isSaved = false)
+  );
   const omissions = [...failures.values()].map((text) =>
     `The ACL users of one node: ${text}`
   );

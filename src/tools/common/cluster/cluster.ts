@@ -1,7 +1,7 @@
 /** A cluster as it is asked about itself and told things: one connection to each node. */
 
 import { within } from "../../../base/sleep.ts";
-import type { Endpoint } from "../address.ts";
+import { addressText, type Endpoint } from "../address.ts";
 import { byteStringOf, type Connect, Server, ServerError } from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
 import { isMigrating } from "./migrations.ts";
@@ -11,6 +11,9 @@ const PATIENCE_MS = 1000;
 
 /** An order is given so often, as long as the connection breaks. */
 const TRIES_MAX = 3;
+
+/** Something that is asked of a node, over the connection to it. */
+type Question<Answer> = (server: Server, node: ClusterNode) => Promise<Answer>;
 
 /** A node with the connection to it. */
 interface Member {
@@ -80,14 +83,11 @@ export class Cluster {
   }
 
   #memberOf(endpoint: Endpoint): Member {
-    const name = `${endpoint.host} ${endpoint.port}`;
-    let member = this.#members.get(name);
-    if (member === undefined) {
-      const server = new Server(endpoint, this.#connect);
-      member = { server, open: 0, last: Promise.resolve() };
-      this.#members.set(name, member);
-    }
-    return member;
+    return this.#members.getOrInsertComputed(addressText(endpoint), () => ({
+      server: new Server(endpoint, this.#connect),
+      open: 0,
+      last: Promise.resolve(),
+    }));
   }
 
   /** Asks all nodes for what they know. Rejects with `ServerError` if none answers. */
@@ -118,7 +118,7 @@ export class Cluster {
    */
   async ask<Answer>(
     nodes: readonly ClusterNode[],
-    question: (server: Server, node: ClusterNode) => Promise<Answer>,
+    question: Question<Answer>,
   ): Promise<ReadonlyMap<ClusterNode, Answer>> {
     const answers = new Map<ClusterNode, Answer>();
     const asked = nodes.map((node) => {
@@ -154,18 +154,29 @@ export class Cluster {
   /** Has nodes do something together, once. See {@linkcode NodeGroup.each}. */
   async tell<Answer>(
     nodes: readonly ClusterNode[],
-    order: (server: Server, node: ClusterNode) => Promise<Answer>,
+    order: Question<Answer>,
   ): Promise<ReadonlyMap<ClusterNode, Answer>> {
-    const group = this.groupOf(nodes);
-    try {
-      return await group.each(order);
-    } finally {
-      group.close();
-    }
+    using group = this.groupOf(nodes);
+    return await group.each(order);
+  }
+
+  /** `tell` for all masters. The answers are in the order of their slots. */
+  async tellMasters<Answer>(order: Question<Answer>): Promise<Answer[]> {
+    return [...(await this.tell(this.map.masters, order)).values()];
+  }
+
+  /** `tell` for one master, which stands for the cluster. */
+  async tellOne<Answer>(order: Question<Answer>): Promise<Answer> {
+    const answers = await this.tell(this.map.masters.slice(0, 1), order);
+    return [...answers.values()][0];
   }
 
   close(): void {
     for (const { server } of this.#members.values()) server.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 }
 
@@ -186,7 +197,7 @@ export class NodeGroup {
    * breaks. Rejects with the `ServerError` of a node that does not obey.
    */
   async each<Answer>(
-    order: (server: Server, node: ClusterNode) => Promise<Answer>,
+    order: Question<Answer>,
   ): Promise<ReadonlyMap<ClusterNode, Answer>> {
     const answers = await Promise.all(
       this.#members.map(async ([node, server]) => {
@@ -203,7 +214,7 @@ export class NodeGroup {
     return new Map(answers);
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     for (const [, server] of this.#members) server.close();
   }
 }

@@ -6,18 +6,10 @@
 
 import { SLOTS } from "../../../base/key_slot.ts";
 import type { Address } from "../address.ts";
-import {
-  NODE_FIELD,
-  nodeFieldsOf,
-  type NodeLine,
-  nodeLineOf,
-} from "../node_lines.ts";
+import { type NodeLine, parseNodeLines } from "../node_lines.ts";
 
 /** A node as others find it. */
-export interface ClusterNode extends NodeLine, Address {
-  readonly isMaster: boolean;
-  readonly epoch: number;
-}
+export type ClusterNode = NodeLine & Address;
 
 /** A node's answer to `CLUSTER NODES`. */
 export interface NodesAnswer {
@@ -39,21 +31,13 @@ export class ClusterMap {
   constructor(answers: readonly NodesAnswer[]) {
     const lines = new Map<string, ClusterNode>();
     for (const { host, text } of answers) {
-      for (const fields of nodeFieldsOf(text)) {
-        const line = nodeLineOf(fields);
+      for (const line of parseNodeLines(text)) {
         if (!line.isAsked && lines.has(line.id)) continue;
-        lines.set(line.id, {
-          ...line,
-          host: line.ip || host,
-          isMaster: fields[NODE_FIELD.flags].split(",").includes("master"),
-          epoch: Number(fields[NODE_FIELD.epoch]),
-        });
+        lines.set(line.id, { ...line, host: line.ip || host });
       }
     }
     this.nodes = lines;
-    const owners: (ClusterNode | undefined)[] = new Array(SLOTS).fill(
-      undefined,
-    );
+    const owners = new Array<ClusterNode | undefined>(SLOTS).fill(undefined);
     for (const line of lines.values()) {
       if (!line.isMaster) continue;
       for (const { first, last } of line.slots) {
@@ -73,9 +57,7 @@ export class ClusterMap {
 
   /** Nodes that have slots, in the order of these. */
   get masters(): readonly ClusterNode[] {
-    const masters = new Set(this.owners);
-    masters.delete(undefined);
-    return [...masters] as ClusterNode[];
+    return [...new Set(this.owners)].filter((node) => node !== undefined);
   }
 
   /** Slots that nobody serves. */

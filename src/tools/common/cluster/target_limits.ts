@@ -53,7 +53,7 @@ function isRelayTarget(server: Server): Promise<boolean> {
 export async function targetLimitsOf(cluster: Cluster): Promise<TargetLimits> {
   let { payloadBytesMax } = DEFAULT_TARGET_LIMITS;
   let [takesChunks, takesRelay] = [true, true];
-  await cluster.tell(cluster.map.masters, async (server) => {
+  await cluster.tellMasters(async (server) => {
     const settings = await server.settings();
     payloadBytesMax = Math.min(
       payloadBytesMax,

@@ -7,6 +7,7 @@ import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   byteStringOf,
   byteStringsOf,
+  type Info,
   type Server,
   ServerError,
 } from "../../common/server.ts";
@@ -14,11 +15,8 @@ import { sumOf } from "./facts.ts";
 
 const SCAN_COUNT = "1000";
 
-function infosOf(cluster: Cluster) {
-  return cluster.tell(
-    cluster.map.masters,
-    (server) => server.infoWithDatatypes(),
-  );
+async function infoOf(cluster: Cluster): Promise<Info> {
+  return sumOf(await cluster.tellMasters((one) => one.infoWithDatatypes()));
 }
 
 async function blessedKeysOf(
@@ -45,19 +43,14 @@ async function blessedKeysOf(
 
 /** Gives an AiKv the flags of a source that takes no writes, if it has fewer. Rejects with `ServerError`. */
 export async function copyBlessings(from: Cluster, to: Cluster): Promise<void> {
-  const [old, fresh] = (await Promise.all([from, to].map(infosOf))).map((
-    infos,
-  ) => sumOf([...infos.values()]));
+  const [old, fresh] = await Promise.all([from, to].map(infoOf));
   if (
     !fresh.isAikv || fresh.number("blessed_keys") >= old.number("blessed_keys")
   ) return;
   for (const db of old.databases) {
-    const lists = await from.tell(
-      from.map.masters,
-      (server) => blessedKeysOf(server, db),
-    );
-    const names = [...lists.values()].flat();
-    await to.tell(to.map.masters, async (server, { id }) => {
+    const lists = await from.tellMasters((server) => blessedKeysOf(server, db));
+    const names = lists.flat();
+    await to.tellMasters(async (server, { id }) => {
       await server.call("SELECT", String(db));
       for (const name of names) {
         if (to.map.owners[keySlot(toBytes(name))]?.id !== id) continue;

@@ -24,7 +24,7 @@ export function checkClusters(
     ...checkVersions(from, to),
     ...checkKeys(to.info, options),
     ...checkMemory(from, to),
-    ...checkData(from, to),
+    ...checkData(from.info, to.info),
     // Replication changes `notify-keyspace-events` for its duration, so settings cannot wait.
     ...checkClusterCutover(from, to, options).map((finding) =>
       finding.risk === "settings" ? { ...finding, canWait: false } : finding
@@ -57,29 +57,26 @@ export function checkMaps(from: ClusterMap, to: ClusterMap): Found {
   if ([...from.nodes.keys()].some((id) => to.nodes.has(id))) {
     return stop("--from and --to are nodes of the same cluster.");
   }
-  const found: Finding[] = [];
-  for (const [name, map] of [["old", from], ["new", to]] as const) {
-    if (map.missingSlots === 0) continue;
-    found.push(...stop(
-      `${count(map.missingSlots, "slot")} of the ${name} cluster ${
-        map.missingSlots === 1 ? "is" : "are"
+  return Object.entries({ old: from, new: to }).flatMap((
+    [name, { missingSlots }],
+  ) =>
+    missingSlots === 0 ? [] : stop(
+      `${count(missingSlots, "slot")} of the ${name} cluster ${
+        missingSlots === 1 ? "is" : "are"
       } not served by any node. Run redis-cli --cluster check for details.`,
-    ));
-  }
-  return found;
+    )
+  );
 }
 
 /** Commands that moving needs, and providers may forbid. */
 function checkCommands(from: ClusterFacts, to: ClusterFacts): Found {
-  const found: Finding[] = [];
-  for (const [name, { refusals }] of [["old", from], ["new", to]] as const) {
-    for (const [command, reason] of refusals) {
-      found.push(
-        ...stop(`The ${name} cluster does not allow ${command} ("${reason}").`),
-      );
-    }
-  }
-  return found;
+  return Object.entries({ old: from, new: to }).flatMap((
+    [name, { refusals }],
+  ) =>
+    [...refusals].flatMap(([command, reason]) =>
+      stop(`The ${name} cluster does not allow ${command} ("${reason}").`)
+    )
+  );
 }
 
 function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {

@@ -43,8 +43,6 @@ export interface CopyOptions extends CopySettings {
 
   /** Number of the last database with keys in either cluster; -1 if there are none. */
   readonly highestDatabase: number;
-  /** The new cluster has no keys. */
-  readonly isFresh: boolean;
 
   /** Another run of the program wants something. */
   onOrder(order: Order): void;
@@ -113,10 +111,10 @@ export class ClusterCopy {
         this.#crash = error;
         this.#signal.notify();
       },
-    }, options.isFresh);
+    });
   }
 
-  /** Begins; both clusters must have been asked for their maps. */
+  /** Begins; both clusters must have been asked for their maps, and the new one must be empty. */
   static async start(options: CopyOptions): Promise<ClusterCopy> {
     const { from } = options;
     const answers = await from.ask(from.map.masters, newerCommands);
@@ -208,8 +206,7 @@ export class ClusterCopy {
     return this.#inTurn(async () => {
       await this.#copyDefinitions("tell");
       try {
-        const [libraries] =
-          (await from.tell(from.map.masters.slice(0, 1), librariesOf)).values();
+        const libraries = await from.tellOne(librariesOf);
         // One at a time, because a node may pass the change on to the others.
         for (const master of to.map.masters) {
           await to.tell([master], (server) => copyLibraries(libraries, server));
@@ -244,10 +241,7 @@ export class ClusterCopy {
 
 /** Deletes all keys of a cluster. */
 export async function emptied(cluster: Cluster): Promise<void> {
-  await cluster.tell(
-    cluster.map.masters,
-    (server) => server.call("FLUSHALL", "ASYNC"),
-  );
+  await cluster.tellMasters((server) => server.call("FLUSHALL", "ASYNC"));
 }
 
 /** Where the keys are of a server's commands, by their names. */

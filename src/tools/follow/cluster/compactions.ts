@@ -60,7 +60,7 @@ async function checkRules(
   // AiKv counts only the series that are in memory.
   const mayHaveSeries = info.isAikv
     ? info.get("time_series") !== "" &&
-      (info.number("time_series") > 0 || info.get("lsm_file_bytes") !== "")
+      (info.number("time_series") > 0 || info.isLsm)
     : modulesOf(info).includes("timeseries");
   if (!mayHaveSeries) return [];
   const reader = await SourceReader.open(await open(endpoint), endpoint);
@@ -91,23 +91,10 @@ async function* seriesOf(
   reader: SourceReader,
   db: number,
 ): AsyncGenerator<[name: Uint8Array, info: Uint8Array]> {
-  let cursor = "0";
-  do {
-    const page = await readPage(reader, db, cursor);
-    for (const [at, name] of page.names.entries()) yield [name, page.infos[at]];
-    cursor = page.cursor;
-  } while (cursor !== "0");
-}
-
-async function readPage(
-  reader: SourceReader,
-  db: number,
-  cursor: string,
-): Promise<{ cursor: string; names: Uint8Array[]; infos: Uint8Array[] }> {
   let problem = "";
   const read = (commands: Part[][]) =>
     reader.readCopy(db, commands, (reason) => problem = reason);
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+  for (let cursor = "0", failures = 0; failures < ATTEMPTS_MAX;) {
     const scan = await read([
       ["SCAN", cursor, "TYPE", SERIES_TYPE, "COUNT", SCAN_COUNT],
     ]);
@@ -117,9 +104,11 @@ async function readPage(
     const infos = names.length === 0
       ? []
       : (await read(names.map((name) => ["TS.INFO", name])))?.results;
-    if (infos !== undefined) {
-      return { cursor: fromBytes(bulkOf(next)!), names, infos };
-    }
+    failures = infos === undefined ? failures + 1 : 0;
+    if (infos === undefined) continue;
+    for (const [at, name] of names.entries()) yield [name, infos[at]];
+    cursor = fromBytes(bulkOf(next)!);
+    if (cursor === "0") return;
   }
   if (reader.isClosed) throw new RespConnectionError(problem);
   throw new ServerError(

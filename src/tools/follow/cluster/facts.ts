@@ -35,8 +35,7 @@ export async function clusterFactsOf(
   cluster: Cluster,
   commands: readonly (readonly string[])[],
 ): Promise<ClusterFacts> {
-  const { masters } = cluster.map;
-  const answers = await cluster.tell(masters, async (server) => ({
+  const all = await cluster.tellMasters(async (server) => ({
     info: await server.infoWithDatatypes(),
     settings: unfenced(await server.settings()),
     users: await server.users(),
@@ -44,7 +43,6 @@ export async function clusterFactsOf(
     refusals: await server.refusalsOf(commands),
     sentinels: 0,
   }));
-  const all = [...answers.values()];
   const infos = all.map(({ info }) => info);
   const products = new Set(infos.map(({ product }) => product));
   const { host, port } = cluster.endpoint;
@@ -62,9 +60,8 @@ export function sumOf(infos: readonly Info[]): Info {
   const databases = new Map<string, [number, number, number]>();
   for (const info of infos) {
     for (const [, db, ...counts] of info.lines(DATABASE)) {
-      const sum = databases.get(db) ?? [0, 0, 0];
+      const sum = databases.getOrInsert(db, [0, 0, 0]);
       counts.forEach((text, index) => sum[index] += Number(text ?? 0));
-      databases.set(db, sum);
     }
   }
   const [first = new Info("")] = infos;

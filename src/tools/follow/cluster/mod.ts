@@ -9,7 +9,7 @@ import { Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
-import type { Finding } from "../finding.ts";
+import { note } from "../finding.ts";
 import { cutoverProblem, printFindings } from "../findings.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import { isWaived, type MovingOptions, type Risk } from "../options.ts";
@@ -52,25 +52,18 @@ const NEW_COMMANDS = [
   ["CLIENT", "KILL", "ID", "1"],
   ["CONFIG", "SET", "notify-keyspace-events", "Ex"],
 ];
-const NO_WAY_BACK: Finding = {
-  kind: "note",
-  text:
-    "A cluster cannot be migrated back to a standalone server, only to another cluster.",
-};
+const NO_WAY_BACK = note(
+  "A cluster cannot be migrated back to a standalone server, only to another cluster.",
+);
 
 /** Moves as the options say; resolves to the exit code. */
 export async function moveCluster(
   parts: MovingParts,
   options: MovingOptions,
 ): Promise<number> {
-  const from = new Cluster(options.from, parts.connect);
-  const to = new Cluster(options.to, parts.connect);
-  try {
-    return await new ClusterMove(parts, options, from, to).run();
-  } finally {
-    from.close();
-    to.close();
-  }
+  using from = new Cluster(options.from, parts.connect);
+  using to = new Cluster(options.to, parts.connect);
+  return await new ClusterMove(parts, options, from, to).run();
 }
 
 class ClusterMove {
@@ -95,7 +88,7 @@ class ClusterMove {
 
   async run(): Promise<number> {
     const { screen } = this.#parts;
-    const { isSwitching, onlyChecks } = this.#options;
+    const { isSwitching } = this.#options;
     const from = this.#from;
     const to = this.#to;
     const problems = checkMaps(await from.refresh(), await to.refresh());
@@ -118,13 +111,13 @@ class ClusterMove {
       ...from.isSingle && !to.isSingle
         ? [
           ...await checkCompactions(this.#parts.open, from.endpoint, oldFacts),
-          NO_WAY_BACK,
+          ...NO_WAY_BACK,
         ]
         : [],
       ...datatypeNotes(oldFacts.info, newFacts.info),
     ];
     const exitCode = printFindings(screen, findings, this.#options);
-    if (exitCode !== undefined || onlyChecks) return exitCode ?? EXIT.done;
+    if (exitCode !== undefined) return exitCode;
     if (needsModuleFormat(oldFacts, newFacts)) {
       await from.tell(from.nodes, useModuleFormat);
     }
@@ -152,13 +145,9 @@ class ClusterMove {
     screen.line(
       "Another aikv-follow process is already replicating to this cluster; asking it to perform the cutover.",
     );
-    const server = new Server(to, connect);
-    try {
-      const order = { id: Math.floor(clock.nowMs()).toString(36), holdMs };
-      return await giveOrder(server, open, order, (text) => screen.line(text));
-    } finally {
-      server.close();
-    }
+    using server = new Server(to, connect);
+    const order = { id: Math.floor(clock.nowMs()).toString(36), holdMs };
+    return await giveOrder(server, open, order, (text) => screen.line(text));
   }
 
   async #follow(
@@ -178,7 +167,6 @@ class ClusterMove {
       isAikv: oldInfo.isAikv && newInfo.isAikv,
       form: oldInfo.isAikv && !newInfo.isAikv ? formOf(newInfo) : undefined,
       hasDatabases: databasesOf(oldFacts) > 1 || this.#from.isSingle,
-      isFresh: true,
       highestDatabase: Math.max(
         ...[oldInfo, newInfo].map(highestDatabase),
       ),
@@ -269,20 +257,18 @@ class ClusterMove {
 
   /** Any master knows the indexes of its whole cluster. Resolves to the reason not to switch. */
   async #compareIndexes(): Promise<string | undefined> {
-    const [from, to] = [this.#from, this.#to].map((cluster) =>
+    const firstMaster = (cluster: Cluster): Server =>
       new Server(
         cluster.endpointOf(cluster.map.masters[0]),
         this.#parts.connect,
-      )
-    );
+      );
+    using from = firstMaster(this.#from);
+    using to = firstMaster(this.#to);
     try {
       return await compareIndexes(this.#parts, from, to, this.#options);
     } catch (error) {
       if (!(error instanceof ServerError)) throw error;
       return error.message;
-    } finally {
-      from.close();
-      to.close();
     }
   }
 
@@ -312,18 +298,14 @@ class ClusterMove {
   /** Switches as another run asks, which is told all. */
   async #obey(copy: ClusterCopy, order: Order): Promise<number> {
     const { screen, connect } = this.#parts;
-    const server = new Server(this.#options.to, connect);
+    using server = new Server(this.#options.to, connect);
     const lines: string[] = [];
-    try {
-      const exitCode = await this.#switch(copy, order.holdMs, (line) => {
-        screen.line(line);
-        lines.push(line);
-      });
-      await answerOrder(server, order, lines.join("\n"), exitCode);
-      return exitCode;
-    } finally {
-      server.close();
-    }
+    const exitCode = await this.#switch(copy, order.holdMs, (line) => {
+      screen.line(line);
+      lines.push(line);
+    });
+    await answerOrder(server, order, lines.join("\n"), exitCode);
+    return exitCode;
   }
 
   async #switch(

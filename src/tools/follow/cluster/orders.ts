@@ -11,16 +11,13 @@
 
 import { fromText, toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
-import {
-  RespClient,
-  RespConnectionError,
-  RespError,
-} from "../../../base/resp/client.ts";
+import { RespClient, RespConnectionError } from "../../../base/resp/client.ts";
 import type { Endpoint } from "../../common/address.ts";
 import {
   absenceOf,
   authenticate,
   byteStringsOf,
+  prepare,
   retryDropped,
   type Server,
   ServerError,
@@ -57,11 +54,10 @@ export async function answerOrder(
   server: Server,
   { id }: Order,
   text: string,
-  exitCode?: number,
+  exitCode: number,
 ): Promise<void> {
   const channel = `${ORDERS}:${id}`;
   await server.callIdempotent("PUBLISH", channel, fromText(`text ${text}`));
-  if (exitCode === undefined) return;
   await server.callIdempotent("PUBLISH", channel, `end ${exitCode}`);
 }
 
@@ -109,8 +105,6 @@ async function subscribe(
 ): Promise<RespClient> {
   const listener = new RespClient(stream, holdMs + PATIENCE_MS);
   await authenticate(listener, endpoint);
-  const reply = await listener.call("SUBSCRIBE", `${ORDERS}:${id}`);
-  if (!(reply instanceof RespError)) return listener;
-  listener.close();
-  throw new ServerError(toText(reply.text));
+  await prepare(listener, ["SUBSCRIBE", `${ORDERS}:${id}`]);
+  return listener;
 }

@@ -20,17 +20,14 @@ interface Shard {
 export class Shards {
   readonly #cluster: Cluster;
   readonly #context: CopyContext;
-  readonly #isFresh: boolean;
   #shards: Shard[] = [];
   #map: ClusterMap | undefined = undefined;
   /** Masters that nodes have followed, by their ids. */
   readonly #followed = new Map<string, string>();
 
-  /** @param isFresh whether the target has no keys */
-  constructor(cluster: Cluster, context: CopyContext, isFresh: boolean) {
+  constructor(cluster: Cluster, context: CopyContext) {
     this.#cluster = cluster;
     this.#context = context;
-    this.#isFresh = isFresh;
   }
 
   get followers(): readonly ShardFollower[] {
@@ -49,10 +46,7 @@ export class Shards {
     this.#map = map;
     const slots = new Map<string, Set<number>>();
     map.owners.forEach((owner, slot) => {
-      if (owner === undefined) return;
-      let own = slots.get(owner.id);
-      if (own === undefined) slots.set(owner.id, own = new Set());
-      own.add(slot);
+      if (owner) slots.getOrInsertComputed(owner.id, () => new Set()).add(slot);
     });
     const shards = map.masters.map((master) => this.#shardOf(master, slots));
     for (const { follower } of this.#shards) {
@@ -81,12 +75,8 @@ export class Shards {
       );
     if (shard === undefined) {
       // Keys of a shard that comes later may have been moved there.
-      const takesSnapshot = this.#isFresh && this.#shards.length === 0;
-      const follower = new ShardFollower(
-        this.#context,
-        endpoint,
-        takesSnapshot,
-      );
+      const isFirst = this.#shards.length === 0;
+      const follower = new ShardFollower(this.#context, endpoint, isFirst);
       follower.run().catch((error) => this.#context.onCrash(error));
       return { follower, masterId: master.id };
     }

@@ -15,7 +15,12 @@
 import { isOnDisk } from "../../common/disk.ts";
 import { type Info, type Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
-import { type Cutover, SwitchError } from "../switch.ts";
+import {
+  checkInterrupt,
+  type Cutover,
+  SwitchError,
+  throwSwitchError,
+} from "../switch.ts";
 import type { Cluster, NodeGroup } from "../../common/cluster/cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
@@ -33,14 +38,6 @@ const POLL_MS = 5;
 /** Left of the pause when the old nodes must have been told to refuse writes. */
 const MARGIN_MS = 1000;
 
-/** The nodes that take part, and what they told before. */
-interface Participants {
-  readonly masters: NodeGroup;
-  readonly targets: NodeGroup;
-  /** Settings of the old masters. */
-  readonly settings: ReadonlyMap<ClusterNode, ReadonlyMap<string, string>>;
-}
-
 /**
  * Performs the cutover. Rejects with `SwitchError`.
  *
@@ -51,28 +48,21 @@ export async function switchClusters(
   holdMs: number,
 ): Promise<number> {
   const { from, to } = cutover;
-  const masters = from.groupOf(from.map.masters);
-  const targets = to.groupOf(to.map.masters);
-  try {
-    // All connections are there before anybody has to wait.
-    const settings = await masters.each((server) => server.settings());
-    await targets.each((server) => server.call("PING"));
-    return await hold(cutover, { masters, targets, settings }, holdMs);
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-    throw new SwitchError(error.message);
-  } finally {
-    masters.close();
-    targets.close();
-  }
+  using masters = from.groupOf(from.map.masters);
+  using targets = to.groupOf(to.map.masters);
+  return await hold(cutover, masters, targets, holdMs).catch(throwSwitchError);
 }
 
 async function hold(
   cutover: ClusterCutover,
-  { masters, targets, settings }: Participants,
+  masters: NodeGroup,
+  targets: NodeGroup,
   holdMs: number,
 ): Promise<number> {
   const { from, copy, clock } = cutover;
+  // All connections are there before anybody has to wait.
+  const settings = await masters.each((server) => server.settings());
+  await targets.each((server) => server.call("PING"));
   const startMs = clock.monotonicMs();
   const pause = ["CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE"];
   try {
@@ -106,16 +96,17 @@ async function hold(
 
 /** Resolves when the new cluster has all that the paused masters have. */
 async function catchUp(
-  { from, copy, clock, sleep, isInterrupted }: ClusterCutover,
+  cutover: ClusterCutover,
   ends: ReadonlyMap<ClusterNode, Info>,
   deadlineMs: number,
 ): Promise<void> {
+  const { from, copy, clock, sleep } = cutover;
   copy.isFinal = true;
   // Slots may have moved, and masters changed, just before.
   await from.refresh();
   copy.shards.update();
   for (;;) {
-    if (isInterrupted()) throw new SwitchError("The cutover was interrupted.");
+    checkInterrupt(cutover);
     const ids = from.map.masters.map(({ id }) => id);
     const isSame = ids.length === ends.size &&
       [...ends.keys()].every(({ id }) => ids.includes(id));
@@ -171,11 +162,7 @@ function checkDisks(infos: ReadonlyMap<ClusterNode, Info>): void {
 }
 
 function lastingKeys(info: Info): number {
-  return info.lines(/^db\d+:keys=(\d+),expires=(\d+)/gm)
-    .reduce(
-      (sum, [, keys, expires]) => sum + Number(keys) - Number(expires),
-      0,
-    );
+  return info.keys - info.sum(/^db\d+:keys=\d+,expires=(\d+)/gm);
 }
 
 /** The old masters take writes. */
@@ -220,7 +207,5 @@ async function settle(
     replicas,
     async (server) => await fence(server, await server.settings()),
   );
-  await from.ask(from.nodes, async (server) => {
-    await server.call("CONFIG", "REWRITE");
-  });
+  await from.ask(from.nodes, (server) => server.call("CONFIG", "REWRITE"));
 }

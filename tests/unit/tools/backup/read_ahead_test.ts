@@ -24,7 +24,7 @@ Deno.test("results come in order, and the reads ahead are bounded in number and 
       if (item % 7 === 0) await sleep(1);
       return item;
     };
-    for await (const item of readAhead(ITEMS, () => bytes, read)) {
+    for await (const item of readAhead(ITEMS, read, () => bytes)) {
       results.push(item);
     }
     assert.deepEqual([results, most], [ITEMS, expected]);
@@ -34,7 +34,7 @@ Deno.test("results come in order, and the reads ahead are bounded in number and 
 Deno.test("the first failure is thrown after the results before it", async () => {
   const read = (item) =>
     item < 9 ? sleep(1) : Promise.reject(new Error(`item ${item}`));
-  const reads = readAhead(ITEMS, () => 1, read);
+  const reads = readAhead(ITEMS, read, () => 1);
   for (let count = 0; count < 9; count++) await reads.next();
   await assert.rejects(reads.next(), /item 9/);
 });

@@ -25,12 +25,14 @@ Deno.test("the lines of CLUSTER NODES tell roles and slots", () => {
       slots: [{ first: 0, last: 10 }, { first: 12, last: 12 }],
       ...{ ip: "127.0.0.1", port: 1, busPort: 2, hostname: "host" },
       ...{ isFailed: false, openSlots: [13] },
+      ...{ slotsText: "0-10 12 [13->-b]", isMaster: true, epoch: 1 },
     },
     {
       ...{ id: "b", isAsked: false, master: "a", slots: [] },
       isConnected: false,
       ...{ ip: "127.0.0.1", port: 2, busPort: 3, hostname: "" },
       ...{ isFailed: true, openSlots: [] },
+      ...{ slotsText: "", isMaster: false, epoch: 1 },
     },
   ]);
 });

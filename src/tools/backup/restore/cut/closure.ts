@@ -13,12 +13,6 @@ export interface Place {
 
 type Edges = Map<number, Place[]>[];
 
-function addEdge(edges: Edges, from: Place, to: Place): void {
-  const places = edges[from.log].get(from.index);
-  if (places === undefined) edges[from.log].set(from.index, [to]);
-  else places.push(to);
-}
-
 /** The rules that a cut must keep. */
 export class CutRules {
   readonly #lengths: readonly number[];
@@ -48,8 +42,8 @@ export class CutRules {
   need(event: Place, needed: Place): void {
     if (needed.index < 0) return;
     if (event.index < 0) return this.include(needed);
-    addEdge(this.#needs, event, needed);
-    addEdge(this.#neededBy, needed, event);
+    this.#needs[event.log].getOrInsert(event.index, []).push(needed);
+    this.#neededBy[needed.log].getOrInsert(needed.index, []).push(event);
   }
 
   /**

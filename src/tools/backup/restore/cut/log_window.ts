@@ -216,12 +216,7 @@ export class LogWindow {
       command.equals(2, LEDGER_CAPABILITY)
     ) {
       // The splitter reuses its memory, and a redo log is kept.
-      const own = command.copy();
-      const words = Array.from(
-        { length: own.length },
-        (_, at) => own.argument(at),
-      );
-      this.#entries.push(decodeEntry(words));
+      this.#entries.push(decodeEntry(command.copy().words()));
       this.hasRecords = true;
     }
   }

@@ -62,8 +62,12 @@ function changesBySlot(windows: readonly LogWindow[]): Map<number, Change[]> {
         if (had[slot] === has[slot]) continue;
         const isClaim = has[slot] === 1;
         const isUnassigned = (isClaim ? wasFree : isFree)[slot] === 1;
-        if (!bySlot.has(slot)) bySlot.set(slot, []);
-        bySlot.get(slot)!.push({ place, isClaim, isUnassigned, timeMs });
+        bySlot.getOrInsert(slot, []).push({
+          place,
+          isClaim,
+          isUnassigned,
+          timeMs,
+        });
       }
       before = slots;
     }

@@ -50,8 +50,7 @@ export class Transactions {
   }
 
   #of(id: string): Transaction {
-    if (!this.#byId.has(id)) this.#byId.set(id, { parts: [] });
-    return this.#byId.get(id)!;
+    return this.#byId.getOrInsert(id, { parts: [] });
   }
 
   #collect({ records, events }: LogWindow, log: number): void {

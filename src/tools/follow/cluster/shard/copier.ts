@@ -47,8 +47,6 @@ export class Copier {
   #keysMax = KEYS_MIN;
   /** Bytes of a key on average, lately. */
   #keyBytes = 1024;
-  /** Keys copied so far. */
-  copiedKeys = 0;
   copiedBytes = 0;
 
   constructor(context: CopierContext) {
@@ -100,7 +98,6 @@ export class Copier {
   }
 
   #learn(keys: number, bytes: number, durationMs: number): void {
-    this.copiedKeys += keys;
     this.copiedBytes += bytes;
     this.#keyBytes = Math.max(64, (this.#keyBytes + bytes / keys) / 2);
     if (durationMs > 2 * ROUND_MS) {

@@ -3,6 +3,7 @@
  * target, or leaves them out where the target's keys are not as the source's were.
  */
 
+import { fromBytes } from "../../../../base/byte_string.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import type { Definition } from "../../../common/cluster/definitions.ts";
 import {
@@ -116,10 +117,7 @@ export class Dispatcher {
         return parts.onFunctions();
       case "definitions":
         return parts.onDefinition(
-          Array.from(
-            { length: command.length },
-            (_, at) => command.text(at),
-          ),
+          command.words().map((word) => fromBytes(word)),
         );
       case "slots":
         for (const [first, last] of slotsInDoubt(command)) {

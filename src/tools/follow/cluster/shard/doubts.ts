@@ -192,12 +192,8 @@ export class Doubts {
    */
   take(nowMs: number): DoubtfulKey | undefined {
     if (nowMs >= this.#nextMs) this.#sortLater(nowMs);
-    for (
-      let key = this.#ready.first;
-      key !== undefined;
-      key = this.#ready.first
-    ) {
-      this.#ready.shift();
+    while (!this.#ready.isEmpty) {
+      const key = this.#ready.shift();
       const keys = this.#slots[key.slot]?.keys;
       const dueMs = keys?.get(key.id) ?? TAKEN;
       if (dueMs === TAKEN) continue;

@@ -243,15 +243,11 @@ export class ShardFollower {
 
   async #readInfo(): Promise<Info> {
     const reader = await this.#openReader();
-    if (reader === undefined) {
-      throw new LinkLost("the master is not responding");
-    }
-    return await new Promise((resolve, reject) =>
-      reader.read(0, [["INFO", "replication"]], (results, _offset, problem) => {
-        if (results === undefined) reject(new LinkLost(problem));
-        else resolve(new Info(fromBytes(bulkOf(results[0])!)));
-      })
-    );
+    let problem = "the master is not responding";
+    const commands = [["INFO", "replication"]];
+    const read = await reader?.readCopy(0, commands, (text) => problem = text);
+    if (read === undefined) throw new LinkLost(problem);
+    return new Info(fromBytes(bulkOf(read.results[0])!));
   }
 
   async #openReader(): Promise<SourceReader | undefined> {
@@ -332,23 +328,13 @@ export class ShardFollower {
    */
   async #use(node: TargetNode): Promise<void> {
     const { pipeline } = node;
-    const offset = await this.#readOffset();
+    const reader = await this.#openReader();
+    const offset = (await reader?.readCopy(0, [], () => {}))?.offset;
     if (offset === undefined || pipeline === undefined) return;
     this.#writes.routes.forEach((one, slot) => {
       if (one === node) this.doubts.distrust(slot, offset);
     });
     this.#writes.use(node, pipeline);
-  }
-
-  /** Where the master's stream is. */
-  async #readOffset(): Promise<number | undefined> {
-    const reader = await this.#openReader();
-    return await new Promise((resolve) => {
-      if (reader === undefined) return resolve(undefined);
-      reader.read(0, [], (results, offset) => {
-        resolve(results === undefined ? undefined : offset);
-      });
-    });
   }
 
   // --------------------------------------------------------------- the master

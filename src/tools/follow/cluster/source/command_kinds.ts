@@ -135,7 +135,10 @@ export function keyUses(
   if (traits.leavesDatabase && onlyKey !== 0) {
     return [use(1, true), use(1, true, command.integer(2) ?? db)];
   }
-  const to = traits.leavesDatabase ? copyDatabase(command) ?? db : db;
+  const named = traits.leavesDatabase
+    ? valueIndex(command, "db", 3)
+    : undefined;
+  const to = named === undefined ? db : command.integer(named) ?? db;
   return getKeys(spec, command).map(({ index, flags }) => {
     const isWritten = !flags.includes("RO");
     return use(index, isWritten, isWritten ? to : db);
@@ -154,10 +157,16 @@ function rangePlaces(
   return places;
 }
 
-/** The database that COPY writes to, if it is named. */
-function copyDatabase(command: StreamCommand): number | undefined {
-  for (let index = 3; index + 1 < command.length; index++) {
-    if (command.equals(index, "db")) return command.integer(index + 1);
+/** The index of an option's value, if the option is among those from `first` up to one of `ends`. */
+function valueIndex(
+  command: StreamCommand,
+  option: string,
+  first: number,
+  ends: readonly string[] = [],
+): number | undefined {
+  for (let index = first; index + 1 < command.length; index++) {
+    if (ends.some((word) => command.equals(index, word))) break;
+    if (command.equals(index, option)) return index + 1;
   }
   return undefined;
 }
@@ -168,13 +177,8 @@ export function readsClock(
   { traits }: CommandKind,
 ): boolean {
   if (!traits.inStream.hasTimestamp) return false;
-  for (let index = 3; index + 1 < command.length; index++) {
-    if (command.equals(index, "labels")) break;
-    if (command.equals(index, "timestamp")) {
-      return command.equals(index + 1, "*");
-    }
-  }
-  return true;
+  const index = valueIndex(command, "timestamp", 3, ["labels"]);
+  return index === undefined || command.equals(index, "*");
 }
 
 /** Whether a command leaves its keys the same whatever they were before. */
@@ -191,21 +195,10 @@ export function expiryMsOf(
   { traits }: CommandKind,
 ): number | undefined {
   const { expiryAt, pxatFrom } = traits.inStream;
-  const place = pxatFrom ? expiryPlace(command, pxatFrom(command)) : expiryAt;
+  const place = pxatFrom
+    ? valueIndex(command, "pxat", pxatFrom(command), DATA_WORDS)
+    : expiryAt;
   const expiryMs = place === undefined ? undefined : command.integer(place);
   // RESTORE has 0 for a key that does not expire.
   return expiryMs === 0 ? undefined : expiryMs;
-}
-
-/** The argument behind PXAT, which is among the options from `first` on. */
-function expiryPlace(
-  command: StreamCommand,
-  first: number,
-): number | undefined {
-  for (let index = first; index + 1 < command.length; index++) {
-    // Data follow.
-    if (DATA_WORDS.some((word) => command.equals(index, word))) break;
-    if (command.equals(index, "pxat")) return index + 1;
-  }
-  return undefined;
 }

@@ -5,7 +5,7 @@
 
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
-import { RespClient, RespError } from "../../../../base/resp/client.ts";
+import { RespClient } from "../../../../base/resp/client.ts";
 import type { Part } from "../../../../base/resp/encoder.ts";
 import {
   bulkOf,
@@ -24,7 +24,7 @@ import {
   Pipeline,
   type Request,
 } from "../../../common/pipeline.ts";
-import { authenticate, ServerError } from "../../../common/server.ts";
+import { authenticate, prepare } from "../../../common/server.ts";
 
 const SILENCE_MS_MAX = 10_000;
 
@@ -57,11 +57,7 @@ export class SourceReader {
     const client = new RespClient(stream, SILENCE_MS_MAX);
     await authenticate(client, endpoint);
     if (form !== undefined) {
-      const reply = await client.call("REPLCONF", "capa", formCapability(form));
-      if (reply instanceof RespError) {
-        client.close();
-        throw new ServerError(toText(reply.text));
-      }
+      await prepare(client, ["REPLCONF", "capa", formCapability(form)]);
     }
     // With it, an AiKv answers DUMP beyond `proto-max-bulk-len`.
     await client.call("REPLCONF", "capa", RELAY_CAPABILITY);
@@ -115,7 +111,7 @@ export class SourceReader {
   }
 
   close(): void {
-    this.#pipeline.close("no longer needed");
+    this.#pipeline.close();
   }
 }
 

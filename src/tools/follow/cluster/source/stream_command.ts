@@ -38,6 +38,11 @@ export class StreamCommand {
     return fromBytes(this.argument(index));
   }
 
+  /** All arguments, the name included. */
+  words(): Uint8Array<ArrayBuffer>[] {
+    return Array.from({ length: this.length }, (_, at) => this.argument(at));
+  }
+
   /** Whether an argument is `text` (lower-case ASCII), without regard to case. */
   equals(index: number, text: string): boolean {
     return this.#spans[2 * index + 1] === text.length &&

@@ -88,12 +88,10 @@ export class Target {
   }
 
   #nodeOf(owner: ClusterNode): TargetNode {
-    let node = this.#nodes.get(owner.id);
-    if (node === undefined) {
-      node = new TargetNode(this.#cluster.endpointOf(owner), this.#context);
-      this.#nodes.set(owner.id, node);
-    }
-    return node;
+    return this.#nodes.getOrInsertComputed(
+      owner.id,
+      () => new TargetNode(this.#cluster.endpointOf(owner), this.#context),
+    );
   }
 
   /** Gives a node the settings back that it had. */

@@ -10,11 +10,7 @@
 import { fromBytes, toText } from "../../../../base/byte_string.ts";
 import type { Clock, Stream } from "../../../../base/interfaces.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
-import {
-  RespClient,
-  RespError,
-  type RespReply,
-} from "../../../../base/resp/client.ts";
+import { RespClient, type RespReply } from "../../../../base/resp/client.ts";
 import {
   bulkOf,
   elementsOf,
@@ -28,8 +24,8 @@ import {
   authenticate,
   byteStringOf,
   Info,
+  prepare,
   recordOf,
-  ServerError,
 } from "../../../common/server.ts";
 import { type Order, orderOf, ORDERS } from "../orders.ts";
 import { type KeyId, keyIdOf } from "../shard/key_id.ts";
@@ -164,11 +160,8 @@ export class TargetNode {
   }
 
   async #introduce(client: RespClient): Promise<void> {
-    const call = async (...args: readonly string[]): Promise<RespReply> => {
-      const reply = await client.call(...args);
-      if (!(reply instanceof RespError)) return reply;
-      throw new ServerError(`${args[0]}: ${toText(reply.text)}`);
-    };
+    const call = (...args: readonly string[]): Promise<RespReply> =>
+      prepare(client, args, `${args[0]}: `);
     await authenticate(client, this.endpoint, "AUTH: ");
     const info = new Info(byteStringOf(await call("INFO", "server")));
     const runId = info.get("run_id");
@@ -179,8 +172,7 @@ export class TargetNode {
     this.#runId = runId;
     if (this.#clientId !== "") {
       // Commands that the lost connection has left there must not be run any more.
-      const reply = await client.call("CLIENT", "KILL", "ID", this.#clientId);
-      if (reply instanceof RespError) throw new ServerError(toText(reply.text));
+      await prepare(client, ["CLIENT", "KILL", "ID", this.#clientId]);
     }
     this.#clientId = String(await call("CLIENT", "ID"));
     await call("CLIENT", "SETNAME", CLIENT_NAME);
@@ -192,13 +184,8 @@ export class TargetNode {
     const events = settings[EVENT_SETTING];
     const missing = [...EVENT_CLASSES].filter((one) => !events.includes(one));
     if (missing.length === 0) return;
-    this.#noteBefore(EVENT_SETTING, events);
+    this.settingsBefore.getOrInsert(EVENT_SETTING, events);
     await call("CONFIG", "SET", EVENT_SETTING, events + missing.join(""));
-  }
-
-  #noteBefore(name: string, value: string): void {
-    const before = this.settingsBefore;
-    if (!before.has(name)) before.set(name, value);
   }
 
   /** A command that builds a key is written next: the node is told to take it, and given time. */
@@ -211,8 +198,11 @@ export class TargetNode {
     this.#isDecoding ||= command[0] === "RESTORE-CHUNKS" ||
       bytes > DEFAULT_TARGET_LIMITS.wholeBytesMax;
     if (bytes <= this.#argumentBytesMax || pipeline === undefined) return;
-    this.#noteBefore(ARGUMENT_SETTING, String(this.#argumentBytesMax));
-    this.#noteBefore(QUERY_SETTING, String(this.#queryBytesMax));
+    this.settingsBefore.getOrInsert(
+      ARGUMENT_SETTING,
+      String(this.#argumentBytesMax),
+    );
+    this.settingsBefore.getOrInsert(QUERY_SETTING, String(this.#queryBytesMax));
     this.#argumentBytesMax = 2 * bytes;
     this.#queryBytesMax = Math.max(this.#queryBytesMax, 4 * bytes);
     const raising = [
@@ -269,6 +259,6 @@ export class TargetNode {
 
   close(): void {
     this.#isClosed = true;
-    this.#pipeline?.close("no longer needed");
+    this.#pipeline?.close();
   }
 }
