@@ -1,7 +1,16 @@
 /** The parts of the server that a running script uses. */
 
 import type { Core } from "../core/mod.ts";
+import type { ArgumentWriter } from "./arguments.ts";
 import type { InterruptAction } from "./lua/mod.ts";
+import type { ReplyReader } from "./reply_to_lua.ts";
+
+/** Dependencies that machines share. */
+export interface MachineParts {
+  readonly environment: ScriptEnvironment;
+  readonly writer: ArgumentWriter;
+  readonly reader: ReplyReader;
+}
 
 /** A script's call of a command. */
 export interface CallSite {

@@ -6,33 +6,24 @@ import {
   checkNumber,
   checkTable,
   globalsOf,
+  isFunction,
   lapi,
   libraryError,
   LUA_TBOOLEAN,
-  LUA_TFUNCTION,
   LUA_TNIL,
-  LUA_TTABLE,
   LUA_TUSERDATA,
+  LuaClosure,
   type LuaFunction,
   type LuaState,
-  push,
-  pushValue,
+  result,
   Table,
   type TValue,
 } from "./lua/mod.ts";
 
-/** Variants of functions share these bits. */
-const TYPE_MASK = 15;
-
-/** The globals of functions written in Lua. */
-interface Closure {
-  env: Table;
-}
-
 /** The function that the first argument is, or that runs at the level it gives. */
 function functionAt(state: LuaState): TValue {
   const given = argument(state, 1);
-  if ((given.type & TYPE_MASK) === LUA_TFUNCTION) return given;
+  if (isFunction(given)) return given;
   const level = given.type === LUA_TNIL ? 1 : Math.trunc(checkNumber(state, 1));
   if (level < 0) argumentError(state, 1, "level must be non-negative");
   let { ci } = state;
@@ -41,29 +32,22 @@ function functionAt(state: LuaState): TValue {
   return ci.func;
 }
 
-function isLua(value: TValue): boolean {
-  return value.type === LUA_TFUNCTION;
-}
-
 function getfenv(state: LuaState): number {
-  const found = functionAt(state);
-  const env = isLua(found) ? (found.value as Closure).env : globalsOf(state);
-  push(state, LUA_TTABLE, env);
-  return 1;
+  const { value } = functionAt(state);
+  return result(
+    state,
+    value instanceof LuaClosure ? value.env : globalsOf(state),
+  );
 }
 
 function setfenv(state: LuaState): number {
   const env = checkTable(state, 2);
-  const found = functionAt(state);
-  if (!isLua(found)) {
-    libraryError(
-      state,
-      "'setfenv' cannot change environment of given object",
-    );
+  const { value } = functionAt(state);
+  if (!(value instanceof LuaClosure)) {
+    libraryError(state, "'setfenv' cannot change environment of given object");
   }
-  (found.value as Closure).env = env;
-  pushValue(state, found);
-  return 1;
+  value.env = env;
+  return result(state, value);
 }
 
 /** A value of no use but for its metatable: none, a new one, or another proxy's. */
@@ -77,7 +61,7 @@ function newproxy(state: LuaState): number {
   }
   lapi.lua_newuserdata(state, 0);
   if (isPlain) return 1;
-  if (isNew) push(state, LUA_TTABLE, new Table());
+  if (isNew) result(state, new Table());
   else if (!lapi.lua_getmetatable(state, 1)) {
     argumentError(state, 1, "boolean or proxy expected");
   }

@@ -45,12 +45,8 @@ export function errorObject(text: string, isCounted: boolean): Table {
 }
 
 /** Pushes an error object. */
-export function pushError(
-  state: LuaState,
-  text: string,
-  isCounted = false,
-): void {
-  push(state, LUA_TTABLE, errorObject(errorText(text), isCounted));
+export function pushError(state: LuaState, text: string): void {
+  push(state, LUA_TTABLE, errorObject(errorText(text), false));
 }
 
 /** Pushes an error object and throws it. */

@@ -2,7 +2,7 @@
 
 import { lowerCase, untilNul } from "../base/byte_string.ts";
 import { Translation } from "./compiled/mod.ts";
-import type { ScriptEnvironment } from "./context.ts";
+import type { MachineParts, ScriptEnvironment } from "./context.ts";
 import { errorFacts, raise } from "./error_object.ts";
 import { flagBit, flagNames } from "./flags.ts";
 import {
@@ -16,6 +16,8 @@ import {
   argumentCount,
   chunkBytes,
   entry,
+  fill,
+  isFunction,
   load,
   LUA_TSTRING,
   LUA_TTABLE,
@@ -23,19 +25,14 @@ import {
   type LuaState,
   Table,
   tagged,
-  TaggedValue,
   textOf,
   type TValue,
 } from "./lua/mod.ts";
-import { functionOf, type MachineParts } from "./machine.ts";
+import { functionOf } from "./machine.ts";
+import { CONSTANTS } from "./redis_api.ts";
 import { forbidMissing, protect } from "./sandbox.ts";
 import { FunctionMachine, LIBRARY_CHUNK } from "./script_machine.ts";
 import { libraryHeader, type Problem } from "./shebang.ts";
-import { fill } from "./values.ts";
-
-/** Variants of functions share these bits. */
-const TYPE_MASK = 15;
-const FUNCTION = 6;
 
 /** The error for a library whose code does not come to its end. */
 const TIMEOUT = "FUNCTION LOAD timeout";
@@ -71,7 +68,7 @@ export class LibraryLoader {
     const redis = fill(new Table(), {
       register_function: (state) => this.#register(state),
       log: (state) => machine.api.log(state),
-      ...machine.api.constants(),
+      ...CONSTANTS,
     });
     forbidMissing(redis);
     this.#loadGlobals = fill(new Table(), { redis, server: redis });
@@ -126,12 +123,7 @@ export class LibraryLoader {
     timeoutMs: number,
   ): Pick<Library, "compiledBytes"> | Problem {
     const { machine } = this;
-    const compiled = load(
-      machine.state,
-      code,
-      LIBRARY_CHUNK,
-      this.#empty,
-    );
+    const compiled = load(machine.state, code, LIBRARY_CHUNK, this.#empty);
     if ("error" in compiled) {
       return { error: `Error compiling function: ${compiled.error}` };
     }
@@ -176,7 +168,7 @@ export class LibraryLoader {
     functions.set(name, {
       name,
       description,
-      value: new TaggedValue(callback.type, callback.value),
+      value: tagged(callback.value),
       flags,
       flagNames: flagNames(flags),
       isEval: false,
@@ -203,10 +195,6 @@ function messageOf({ type, value }: TValue): string {
   if (type === LUA_TTABLE) return errorFacts(value as Table).text;
   const text = type === LUA_TSTRING ? value as string : "";
   return `ERR ${text}`;
-}
-
-function isFunction({ type }: TValue): boolean {
-  return (type & TYPE_MASK) === FUNCTION;
 }
 
 function positional(first: TValue, callback: TValue): Registration | string {
@@ -258,7 +246,7 @@ function named(given: TValue): Registration | string {
         if (!isFunction(value)) {
           return "callback argument given to redis.register_function must be a function";
         }
-        callback = new TaggedValue(value.type, value.value);
+        callback = value;
         break;
       case "flags":
         if (value.type !== LUA_TTABLE) {

@@ -120,6 +120,11 @@ export class ReplyWriter {
     return true;
   }
 
+  #open(kind: Level["kind"], table: Table, slots: number): Level {
+    const mark = this.#reply.deferred();
+    return { kind, table, mark, slots, count: 0, key: undefined, value: null };
+  }
+
   #close({ kind, mark, count }: Level): void {
     if (kind === "array") this.#reply.deferredArray(mark, count);
     else if (kind === "map") this.#reply.deferredMap(mark, count / 2);
@@ -162,7 +167,7 @@ export class ReplyWriter {
   #table(table: Table, slots: number): Level | undefined {
     const reply = this.#reply;
     // A value known by its name is not in an array.
-    if (table.nodes === null) return open("array", table, reply, slots);
+    if (table.nodes === null) return this.#open("array", table, slots);
     if (typeof table.getString("err") === "string") {
       const { text, isCounted } = errorFacts(table);
       if (isCounted) reply.errorAgain(text);
@@ -190,9 +195,9 @@ export class ReplyWriter {
     }
     for (const kind of ["map", "set"] as const) {
       const elements = table.getString(kind);
-      if (elements instanceof Table) return open(kind, elements, reply, slots);
+      if (elements instanceof Table) return this.#open(kind, elements, slots);
     }
-    return open("array", table, reply, slots);
+    return this.#open("array", table, slots);
   }
 
   #verbatim(parts: Table): boolean {
@@ -203,24 +208,6 @@ export class ReplyWriter {
     this.#reply.verbatim(text, letters);
     return true;
   }
-}
-
-function open(
-  kind: Level["kind"],
-  table: Table,
-  reply: Reply,
-  slots: number,
-): Level {
-  const mark = reply.deferred();
-  return {
-    kind,
-    table,
-    mark,
-    slots,
-    count: 0,
-    key: undefined,
-    value: undefined,
-  };
 }
 
 /** The next element; of a map, keys and values in turn. */

@@ -4,12 +4,12 @@
  * served others.
  */
 
-import type { ArgumentWriter } from "./arguments.ts";
-import type { ScriptEnvironment, ScriptHost } from "./context.ts";
+import type { MachineParts, ScriptHost } from "./context.ts";
 import { DEPRECATED } from "./deprecated.ts";
 import { handleError } from "./error_object.ts";
 import {
   type CompiledScript,
+  fill,
   globalsOf,
   type InterruptAction,
   lapi,
@@ -17,23 +17,25 @@ import {
   LUA_TFUNCTION,
   LUA_TLCF,
   LUA_TNIL,
-  LUA_TNUMBER,
   LUA_YIELD,
   type LuaState,
   newState,
   newThread,
   push,
   pushValue,
+  result,
   resume,
   setInterrupt,
-  setMemoryMeter,
   Table,
   TaggedValue,
   type TValue,
 } from "./lua/mod.ts";
-import { RedisApi } from "./redis_api.ts";
-import type { ReplyReader } from "./reply_to_lua.ts";
-import { fill } from "./values.ts";
+import {
+  CONSTANTS,
+  DEBUGGER_FUNCTIONS,
+  PROPAGATION_CONSTANTS,
+  RedisApi,
+} from "./redis_api.ts";
 
 /** Steps of scripts between two looks at the clock. */
 const INTERRUPT_EVERY = 100_000;
@@ -42,13 +44,6 @@ const THREADS_MAX = 4;
 
 /** Result of running a script, for now. */
 export type Outcome = "done" | "suspended";
-
-/** Dependencies that machines share. */
-export interface MachineParts {
-  readonly environment: ScriptEnvironment;
-  readonly writer: ArgumentWriter;
-  readonly reader: ReplyReader;
-}
 
 /** Puts the arguments of a function on the stack; returns how many. */
 type PushArguments = (state: LuaState) => number;
@@ -79,19 +74,16 @@ export class Machine {
     const state = newState();
     const { environment } = parts;
     this.state = state;
-    setMemoryMeter(state, () => environment.heapUsedBytes());
+    state.l_G.control.measureBytes = () => environment.heapUsedBytes();
     this.globals = globalsOf(state);
-    this.api = new RedisApi({ ...parts, host: () => this.#host });
+    this.api = new RedisApi(parts, () => this.#host);
     const redis = fill(new Table(), {
       ...this.api.functions(),
-      ...this.api.constants(),
-      ...this.api.propagationConstants(),
-      ...(hasDebugger ? this.api.debuggerFunctions() : {}),
+      ...CONSTANTS,
+      ...PROPAGATION_CONSTANTS,
+      ...(hasDebugger ? DEBUGGER_FUNCTIONS : {}),
     });
-    const clock = (state: LuaState) => {
-      push(state, LUA_TNUMBER, environment.cpuSeconds());
-      return 1;
-    };
+    const clock = (state: LuaState) => result(state, environment.cpuSeconds());
     fill(this.globals, {
       redis,
       // The name that Valkey gives it, which has both.

@@ -8,6 +8,7 @@
 export { ArgumentWriter } from "./arguments.ts";
 export type {
   CallSite,
+  MachineParts,
   Relay,
   ScriptEnvironment,
   ScriptHost,
@@ -38,7 +39,7 @@ export {
 export { setHeapGauge } from "./lua/meter.ts";
 export { ReplyWriter } from "./lua_to_reply.ts";
 export type { Program } from "./compiled/mod.ts";
-export type { MachineParts, Outcome } from "./machine.ts";
+export type { Outcome } from "./machine.ts";
 export { decodePayload, encodePayload, joinParts } from "./payload.ts";
 export { ReplyReader } from "./reply_to_lua.ts";
 export type { Runnable } from "./runnable.ts";

@@ -3,123 +3,96 @@
 import { toBytes } from "../base/byte_string.ts";
 import { sha1 } from "../base/sha1.ts";
 import { REDIS_VERSION, SERVER_NAME } from "../base/version.ts";
-import type { ArgumentWriter } from "./arguments.ts";
 import { callSiteOf } from "./call_site.ts";
 import { CommandCalls } from "./command_calls.ts";
-import type { ScriptEnvironment, ScriptHost } from "./context.ts";
-import { pushError, raise } from "./error_object.ts";
+import type { MachineParts, ScriptHost } from "./context.ts";
+import { errorObject, errorText, pushError, raise } from "./error_object.ts";
 import {
   argument,
   argumentCount,
   lapi,
-  LUA_TNUMBER,
-  LUA_TSTRING,
-  LUA_TTABLE,
-  type LuaFunction,
   type LuaState,
-  push,
-  pushBoolean,
+  type Members,
+  result,
   suspend,
+  type Table,
   tagged,
   textOf,
-  textToNumber,
+  toNumber,
   type TValue,
 } from "./lua/mod.ts";
-import type { ReplyReader } from "./reply_to_lua.ts";
 import { tableWith } from "./values.ts";
 
 /** Bits of `redis.set_repl`. */
 const REPL_AOF = 1;
 const REPL_REPLICA = 2;
 
-/** Dependencies of the functions in the table `redis`. */
-export interface ApiParts {
-  readonly environment: ScriptEnvironment;
-  readonly writer: ArgumentWriter;
-  readonly reader: ReplyReader;
-  /** The host of the script that runs; undefined: none does. */
-  host(): ScriptHost | undefined;
-}
+const [MAJOR, MINOR, PATCH] = REDIS_VERSION.split(".").map(Number);
+
+/** Constants of the table: levels of the log, and the version. */
+export const CONSTANTS: Members = {
+  LOG_DEBUG: 0,
+  LOG_VERBOSE: 1,
+  LOG_NOTICE: 2,
+  LOG_WARNING: 3,
+  REDIS_VERSION,
+  REDIS_VERSION_NUM: MAJOR << 16 | MINOR << 8 | PATCH,
+  // Valkey's, which says there what HELLO says, too.
+  SERVER_NAME,
+};
+
+/** The constants of `set_repl`. */
+export const PROPAGATION_CONSTANTS: Members = {
+  REPL_NONE: 0,
+  REPL_AOF,
+  REPL_SLAVE: REPL_REPLICA,
+  REPL_REPLICA,
+  REPL_ALL: REPL_AOF | REPL_REPLICA,
+};
+
+/** The functions that only scripts have, which are for a debugger there is not. */
+export const DEBUGGER_FUNCTIONS: Members = {
+  breakpoint: (state) => result(state, false),
+  debug: () => 0,
+  replicate_commands: (state) => result(state, true),
+};
 
 /** A number, or what reads as one, as C converts it into an int. */
-function intOf({ type, value }: TValue): number {
-  const number = type === LUA_TSTRING
-    ? textToNumber(value as string)
-    : typeof value === "number"
-    ? value
-    : undefined;
-  return Math.trunc(number ?? 0) | 0;
+function intOf(value: TValue): number {
+  return Math.trunc(toNumber(value) ?? 0) | 0;
 }
 
 /** The functions. */
 export class RedisApi {
-  readonly #parts: ApiParts;
+  readonly #parts: MachineParts;
+  readonly #host: () => ScriptHost | undefined;
   readonly #calls: CommandCalls;
 
-  constructor(parts: ApiParts) {
+  /** @param host gives that of the script that runs; undefined: none does */
+  constructor(parts: MachineParts, host: () => ScriptHost | undefined) {
     this.#parts = parts;
+    this.#host = host;
     this.#calls = new CommandCalls(parts.environment, parts.reader);
   }
 
-  /** Constants of the table: levels of the log, and the version. */
-  constants(): Record<string, number | string> {
-    const [major, minor, patch] = REDIS_VERSION.split(".").map(Number);
-    return {
-      LOG_DEBUG: 0,
-      LOG_VERBOSE: 1,
-      LOG_NOTICE: 2,
-      LOG_WARNING: 3,
-      REDIS_VERSION,
-      REDIS_VERSION_NUM: major << 16 | minor << 8 | patch,
-      // Valkey's, which says there what HELLO says, too.
-      SERVER_NAME,
-    };
-  }
-
-  /** The constants of `set_repl`. */
-  propagationConstants(): Record<string, number> {
-    return {
-      REPL_NONE: 0,
-      REPL_AOF,
-      REPL_SLAVE: REPL_REPLICA,
-      REPL_REPLICA,
-      REPL_ALL: REPL_AOF | REPL_REPLICA,
-    };
-  }
-
   /** The functions by name. */
-  functions(): Record<string, LuaFunction> {
+  functions(): Members {
     return {
       call: (state) => this.#call(state, true),
       pcall: (state) => this.#call(state, false),
       log: (state) => this.log(state),
       setresp: (state) => this.#setResp(state),
-      sha1hex: (state) => this.#sha1hex(state),
-      error_reply: (state) => this.#errorReply(state),
-      status_reply: (state) => this.#statusReply(state),
+      sha1hex,
+      error_reply: (state) => replyOf(state, errorReply),
+      status_reply: (state) => replyOf(state, (text) => tableWith("ok", text)),
       set_repl: (state) => this.#setRepl(state),
       acl_check_cmd: (state) => this.#aclCheckCmd(state),
     };
   }
 
-  /** The functions that only scripts have, which are for a debugger there is not. */
-  debuggerFunctions(): Record<string, LuaFunction> {
-    return {
-      breakpoint: (state) => {
-        pushBoolean(state, false);
-        return 1;
-      },
-      debug: () => 0,
-      replicate_commands: (state) => {
-        pushBoolean(state, true);
-        return 1;
-      },
-    };
-  }
-
   /** The host of the running script. Outside a script, it raises an error that names a function. */
   #needHost(state: LuaState, name: string): ScriptHost {
-    return this.#parts.host() ??
+    return this.#host() ??
       raise(state, `${name} can only be called inside a script invocation`);
   }
 
@@ -162,9 +135,7 @@ export class RedisApi {
   log(state: LuaState): number {
     const count = argumentCount(state);
     if (count < 2) raise(state, "redis.log() requires two arguments or more.");
-    if (
-      lapi.lua_type(state, 1) !== LUA_TNUMBER && !isNumeral(argument(state, 1))
-    ) {
+    if (toNumber(argument(state, 1)) === undefined) {
       raise(state, "First argument must be a number (log level).");
     }
     const level = intOf(argument(state, 1));
@@ -191,33 +162,6 @@ export class RedisApi {
     }
     host.setProtocol(version);
     return 0;
-  }
-
-  #sha1hex(state: LuaState): number {
-    if (argumentCount(state) !== 1) raise(state, "wrong number of arguments");
-    const text = textOf(argument(state, 1)) ?? "";
-    push(state, LUA_TSTRING, digestOf(toBytes(text)));
-    return 1;
-  }
-
-  #errorReply(state: LuaState): number {
-    if (!isOneString(state)) {
-      pushError(state, "wrong number or type of arguments");
-      return 1;
-    }
-    const text = argument(state, 1).value as string;
-    pushError(state, text.startsWith("-") ? text : `-${text}`);
-    return 1;
-  }
-
-  #statusReply(state: LuaState): number {
-    if (!isOneString(state)) {
-      pushError(state, "wrong number or type of arguments");
-      return 1;
-    }
-    const text = argument(state, 1).value as string;
-    push(state, LUA_TTABLE, tableWith("ok", text));
-    return 1;
   }
 
   #setRepl(state: LuaState): number {
@@ -248,24 +192,32 @@ export class RedisApi {
     if (isAllowed === undefined) {
       raise(state, "Invalid command passed to redis.acl_check_cmd()");
     }
-    pushBoolean(state, isAllowed);
-    return 1;
+    return result(state, isAllowed);
   }
 }
 
-function isOneString(state: LuaState): boolean {
-  return argumentCount(state) === 1 &&
-    argument(state, 1).type === LUA_TSTRING;
+function sha1hex(state: LuaState): number {
+  if (argumentCount(state) !== 1) raise(state, "wrong number of arguments");
+  return result(state, digestOf(toBytes(textOf(argument(state, 1)) ?? "")));
 }
 
-/** A string that reads as a number. */
-function isNumeral({ type, value }: TValue): boolean {
-  return type === LUA_TSTRING && textToNumber(value as string) !== undefined;
+function errorReply(text: string): Table {
+  return errorObject(
+    errorText(text.startsWith("-") ? text : `-${text}`),
+    false,
+  );
+}
+
+/** Returns the table that `make` makes of the only argument, a string; or else an error. */
+function replyOf(state: LuaState, make: (text: string) => Table): number {
+  const { value } = argument(state, 1);
+  if (argumentCount(state) === 1 && typeof value === "string") {
+    return result(state, make(value));
+  }
+  return result(state, errorReply("ERR wrong number or type of arguments"));
 }
 
 /** The name of a script: the SHA-1 of its text in hexadecimal. */
 export function digestOf(source: Uint8Array): string {
-  let digest = "";
-  for (const byte of sha1(source)) digest += byte.toString(16).padStart(2, "0");
-  return digest;
+  return sha1(source).toHex();
 }

@@ -71,7 +71,7 @@ export class ReplyReader {
         this.#at += 3;
         return u8[this.#at - 3] === 0x74;
       case 0x2c: // ,
-        return this.#double();
+        return tableWith("double", numberOf(this.#line()));
       case 0x28: // (
         return tableWith("big_number", this.#line());
       case 0x3d: // =
@@ -133,7 +133,7 @@ export class ReplyReader {
       const key = this.#value();
       map.set(key, this.#value());
     }
-    return wrapped("map", map);
+    return tableWith("map", map);
   }
 
   #set(): unknown {
@@ -142,13 +142,7 @@ export class ReplyReader {
     for (let i = 0; i < length; i++) {
       set.set(this.#value(), true);
     }
-    return wrapped("set", set);
-  }
-
-  #double(): unknown {
-    const table = new Table();
-    table.setNode("double", numberOf(this.#line()));
-    return table;
+    return tableWith("set", set);
   }
 
   #verbatim(): unknown {
@@ -159,7 +153,7 @@ export class ReplyReader {
     const parts = tableWith("format", latin1FromBytes(u8, start, start + 3));
     const text = latin1FromBytes(u8, start + 4, start + length);
     parts.setNode("string", text);
-    return wrapped("verbatim_string", parts);
+    return tableWith("verbatim_string", parts);
   }
 
   /** Scripts do not see attributes. */
@@ -171,12 +165,6 @@ export class ReplyReader {
     }
     return this.#value();
   }
-}
-
-function wrapped(name: string, inner: Table): unknown {
-  const table = new Table();
-  table.setNode(name, inner);
-  return table;
 }
 
 function numberOf(text: string): number {

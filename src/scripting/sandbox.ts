@@ -6,12 +6,12 @@
 import { untilNul } from "../base/byte_string.ts";
 import {
   argument,
+  fill,
   libraryError,
   type LuaState,
   Table,
   textOf,
 } from "./lua/mod.ts";
-import { fill } from "./values.ts";
 
 /** `__index` of the globals. */
 function missingGlobal(state: LuaState): number {

@@ -1,9 +1,9 @@
 /** The machines of EVAL and FCALL, which run what they have seen before as JavaScript. */
 
 import { CompiledScripts, type Program } from "./compiled/mod.ts";
-import type { ScriptHost } from "./context.ts";
+import type { MachineParts, ScriptHost } from "./context.ts";
 import { LUA_TTABLE, push, type Table, tagged } from "./lua/mod.ts";
-import { Machine, type MachineParts, type Outcome } from "./machine.ts";
+import { Machine, type Outcome } from "./machine.ts";
 import type { Runnable } from "./runnable.ts";
 import { forbidMissing, protect, protectTypes } from "./sandbox.ts";
 

@@ -1,29 +1,13 @@
 /** Values of Lua as replies, arguments and error objects are made of them. */
 
 import type { Core } from "../core/mod.ts";
-import {
-  allocate,
-  latin1FromBytes,
-  type LuaFunction,
-  Table,
-} from "./lua/mod.ts";
+import { allocate, latin1FromBytes, Table } from "./lua/mod.ts";
 import { isTextAt } from "../base/latin1.ts";
 
-/** Puts functions, constants and texts into a table. */
-export function fill(
-  table: Table,
-  members: Readonly<Record<string, LuaFunction | number | string | Table>>,
-): Table {
-  for (const [name, member] of Object.entries(members)) {
-    table.setNode(name, member);
-  }
-  return table;
-}
-
-/** A table with one string in it. */
-export function tableWith(name: string, text: string): Table {
+/** A table with one field. */
+export function tableWith(name: string, value: unknown): Table {
   const table = new Table();
-  table.setNode(name, text);
+  table.setNode(name, value);
   return table;
 }
 

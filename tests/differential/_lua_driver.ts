@@ -2,6 +2,7 @@
 
 import {
   type CompiledScript,
+  fill,
   globalsOf,
   lapi,
   latin1FromBytes,
@@ -12,7 +13,6 @@ import {
   type LuaState,
   newState,
   newThread,
-  register,
   resume,
   setInterrupt,
   Table,
@@ -98,7 +98,7 @@ function describeReply(value: RespValue): string {
 function addProtection(state: LuaState): void {
   const globals = globalsOf(state);
   const metatable = new Table();
-  register(metatable, {
+  fill(metatable, {
     __index: (state) => {
       const name = toLatin1(state, 2);
       return libraryError(

@@ -54,40 +54,21 @@ export const evalCommand: CommandSpec = {
 
 /** `EVAL_RO` */
 export const evalRo: CommandSpec = {
+  ...evalCommand,
   name: "eval_ro",
   summary: "Runs Lua source that may not write.",
   since: "7.0.0",
-  group: "scripting",
-  complexity: "That of the script",
-  arity: -3,
   flags: READER_FLAGS,
-  acl: ["scripting"],
-  keys: countedKeys(
-    READ_ONLY,
-    "The script may read any of its keys.",
-  ),
-  getKeys: getCountedKeys,
-  arguments: callArguments("script"),
-  traits: {
-    script: "text",
-    keeps: { what: "code", from: 1 },
-    runsAnywhere: true,
-  },
+  keys: countedKeys(READ_ONLY, "The script may read any of its keys."),
   handler: (call) => evalHandler(call, false, true),
 };
 
 /** `EVALSHA` */
 export const evalsha: CommandSpec = {
+  ...evalCommand,
   name: "evalsha",
   summary: "Runs the cached script with a given SHA-1.",
-  since: "2.6.0",
-  group: "scripting",
-  complexity: "That of the script",
-  arity: -3,
-  flags: WRITER_FLAGS,
-  acl: ["scripting"],
   keys: countedKeys(READ_WRITE),
-  getKeys: getCountedKeys,
   arguments: callArguments("sha1"),
   traits: { script: "digest", runsAnywhere: true },
   handler: (call) => evalHandler(call, true, false),
@@ -95,18 +76,12 @@ export const evalsha: CommandSpec = {
 
 /** `EVALSHA_RO` */
 export const evalshaRo: CommandSpec = {
+  ...evalsha,
   name: "evalsha_ro",
   summary: "Runs the cached script with a given SHA-1, and refuses its writes.",
   since: "7.0.0",
-  group: "scripting",
-  complexity: "That of the script",
-  arity: -3,
   flags: READER_FLAGS,
-  acl: ["scripting"],
   keys: countedKeys(READ_ONLY),
-  getKeys: getCountedKeys,
-  arguments: callArguments("sha1"),
-  traits: { script: "digest", runsAnywhere: true },
   handler: (call) => evalHandler(call, true, true),
 };
 

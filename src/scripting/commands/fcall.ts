@@ -35,21 +35,14 @@ export const fcall: CommandSpec = {
 
 /** `FCALL_RO` */
 export const fcallRo: CommandSpec = {
+  ...fcall,
   name: "fcall_ro",
   summary: "Runs a library's function that is flagged no-writes.",
-  since: "7.0.0",
-  group: "scripting",
-  complexity: "That of the function",
-  arity: -3,
   flags: READER_FLAGS,
-  acl: ["scripting"],
   keys: countedKeys(
     READ_ONLY,
     "The function may read any of its keys.",
   ),
-  getKeys: getCountedKeys,
-  arguments: callArguments("function"),
-  traits: { script: "function", runsAnywhere: true },
   handler: (call) => fcallHandler(call, true),
 };
 

@@ -4,8 +4,10 @@ import type { FunctionTree, Variable } from "../lua/ast.ts";
 import type { ChunkTrees, LuaClosure, Table } from "../lua/mod.ts";
 import { assignedIn, scopesOf } from "./assignments.ts";
 import { type StaticType, unsupported } from "./code.ts";
+import { FieldSite } from "./field_site.ts";
 import type { FindName, LibraryFunction } from "./names.ts";
 import { numberVariables } from "./number_variables.ts";
+import type { Callable } from "./values.ts";
 
 /** Facts about a local variable that hold for all of its life. */
 interface VariableFacts {
@@ -26,12 +28,8 @@ export class ChunkContext {
   readonly find: FindName;
   /** The chunk names `setmetatable`, so indexing or comparing a table may call a function. */
   readonly setsMetatables: boolean;
-  /** Functions of the library that the code calls, by their place in its parameter. */
-  readonly functions: LibraryFunction[] = [];
-  /** Names of fields, by their place in the code's parameter. */
-  readonly fields: string[] = [];
-  /** Names of all fields of records that constructors make, by their place in the code's parameter. */
-  readonly records: (readonly string[])[] = [];
+  /** Values that the code is given, by their names in it. */
+  readonly given = new Map<string, unknown>();
   /** Declarations of functions that are made once, for all runs. */
   readonly functionsOfAllRuns: string[] = [];
   /** Names a function that was there before the run, and has it translated. */
@@ -39,13 +37,12 @@ export class ChunkContext {
     unsupported("a function of a library");
   /** How often the code so far names KEYS or ARGV. */
   argumentUses = 0;
-  /** Values of variables that were there before the run, by their place in the code's parameter. */
-  readonly values: unknown[] = [];
   readonly #outer: ReadonlyMap<FunctionTree, readonly Variable[]>;
   readonly #assigned: ReadonlySet<Variable>;
   readonly #numbers: ReadonlySet<Variable>;
   readonly #facts = new Map<Variable, VariableFacts>();
   readonly #sites = new Map<string, string>();
+  readonly #functions = new Map<Callable, string>();
   #nameCount = 0;
 
   /** @param hasRun only functions of the chunk are translated; its main function has ended */
@@ -73,19 +70,14 @@ export class ChunkContext {
   }
 
   factsOf(variable: Variable): VariableFacts {
-    let facts = this.#facts.get(variable);
-    if (facts === undefined) {
-      facts = {
-        name: this.newName("v"),
-        type: this.#numbers.has(variable) ? "number" : "any",
-        isSingle: false,
-        path: undefined,
-        isOfAllRuns: false,
-        shared: undefined,
-      };
-      this.#facts.set(variable, facts);
-    }
-    return facts;
+    return this.#facts.getOrInsertComputed(variable, () => ({
+      name: this.newName("v"),
+      type: this.#numbers.has(variable) ? "number" : "any",
+      isSingle: false,
+      path: undefined,
+      isOfAllRuns: false,
+      shared: undefined,
+    }));
   }
 
   /** Upvalues of the function around this one. */
@@ -107,25 +99,23 @@ export class ChunkContext {
     const place = `${object}.${name}`;
     const known = this.#sites.get(place);
     if (known !== undefined) return known;
-    const site = `s${this.fields.push(name) - 1}`;
+    const site = this.nameOfValue(new FieldSite(name), "s");
     if (/^[kv]\d+$/.test(object)) this.#sites.set(place, site);
     return site;
   }
 
   /** Name by which the code knows a value that was there before the run. */
-  nameOfValue(value: unknown): string {
-    return `k${this.values.push(value) - 1}`;
-  }
-
-  /** Name by which the code knows the fields of a constructor. */
-  nameOfRecord(names: readonly string[]): string {
-    return `c${this.records.push(names) - 1}`;
+  nameOfValue(value: unknown, letter = "k"): string {
+    const name = `${letter}${this.given.size}`;
+    this.given.set(name, value);
+    return name;
   }
 
   /** Name by which the code knows a function of the library. */
-  nameOfFunction(found: LibraryFunction): string {
-    let index = this.functions.findIndex(({ run }) => run === found.run);
-    if (index < 0) index = this.functions.push(found) - 1;
-    return `f${index}`;
+  nameOfFunction({ run }: LibraryFunction): string {
+    return this.#functions.getOrInsertComputed(
+      run,
+      () => this.nameOfValue(run, "f"),
+    );
   }
 }

@@ -22,6 +22,11 @@ export function code(text: string, type: StaticType, isSimple = false): Code {
   return { text, type, isSimple };
 }
 
+/** The text of an operand of arithmetic. */
+export function asNumber({ text, type }: Code): string {
+  return type === "number" ? text : `number(${text})`;
+}
+
 export function quoted(value: string): string {
   return JSON.stringify(value);
 }

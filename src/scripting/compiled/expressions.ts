@@ -1,10 +1,17 @@
 /** Expressions of Lua as expressions of JavaScript. */
 
-import type { Expression, FunctionTree, Variable } from "../lua/ast.ts";
+import {
+  type Expression,
+  type ExpressionOf,
+  type FunctionTree,
+  isMultiple,
+  type Variable,
+} from "../lua/ast.ts";
 import { LuaClosure, Table } from "../lua/mod.ts";
 import { upvaluesOf } from "./assignments.ts";
 import type { ChunkContext } from "./chunk_context.ts";
 import {
+  asNumber,
   type Code,
   code,
   numeral,
@@ -12,9 +19,8 @@ import {
   type StaticType,
   unsupported,
 } from "./code.ts";
+import { Fields } from "./constructors.ts";
 import type { LibraryFunction } from "./names.ts";
-
-type Kind<K extends Expression["kind"]> = Extract<Expression, { kind: K }>;
 
 /** Items of a list that the interpreter puts into a table at once. */
 const ITEMS_AT_ONCE = 50;
@@ -27,9 +33,11 @@ const STEPS = 4;
 
 const NIL = code("undefined", "nil", true);
 
-/** Whether an expression may give several values, or none. */
-function isMultiple({ kind }: Expression): boolean {
-  return kind === "call" || kind === "vararg";
+/** A call, with all that it returns. */
+interface CallCode {
+  readonly text: string;
+  readonly isSingle: boolean;
+  readonly type: StaticType;
 }
 
 /** Translates expressions to code that calls the names of operations.ts and values.ts. */
@@ -213,15 +221,12 @@ export abstract class ExpressionTranslator {
     return { before, operands };
   }
 
-  #index(expression: Kind<"index">): Code {
+  #index(expression: ExpressionOf<"index">): Code {
     const path = this.pathOf(expression);
     if (path !== undefined) return this.#known(path);
     const shared = this.sharedText(expression);
     if (shared !== undefined) return code(`plain(${shared})`, "any");
-    const [object, key] = this.inOrder([
-      expression.object,
-      expression.key,
-    ]);
+    const [object, key] = this.inOrder([expression.object, expression.key]);
     return code(this.#reading(object, expression.key, key), "any");
   }
 
@@ -277,7 +282,7 @@ export abstract class ExpressionTranslator {
     return `index(${object}, ${key.text})`;
   }
 
-  #choice(expression: Kind<"and" | "or">): Code {
+  #choice(expression: ExpressionOf<"and" | "or">): Code {
     const left = this.expression(expression.left);
     const right = this.expression(expression.right);
     const type = left.type === right.type ? left.type : "any";
@@ -310,7 +315,7 @@ export abstract class ExpressionTranslator {
     return truth(this.expression(expression));
   }
 
-  #unary({ operator, operand }: Kind<"unary">): Code {
+  #unary({ operator, operand }: ExpressionOf<"unary">): Code {
     if (operator === "not") {
       return code(`!${this.condition(operand)}`, "boolean");
     }
@@ -318,14 +323,10 @@ export abstract class ExpressionTranslator {
       const text = this.sharedText(operand) ?? this.text(operand);
       return code(`lengthOf(${text})`, "number");
     }
-    const { text, type } = this.expression(operand);
-    return code(
-      type === "number" ? `(-${text})` : `(-number(${text}))`,
-      "number",
-    );
+    return code(`(-${asNumber(this.expression(operand))})`, "number");
   }
 
-  #arithmetic({ operator, left, right }: Kind<"arithmetic">): Code {
+  #arithmetic({ operator, left, right }: ExpressionOf<"arithmetic">): Code {
     const apply = (a: string, b: string) => {
       if (operator === "%") return `modulo(${a}, ${b})`;
       return operator === "^" ? `power(${a}, ${b})` : `${a} ${operator} ${b}`;
@@ -336,17 +337,14 @@ export abstract class ExpressionTranslator {
     const fast = apply(a.text, b.text);
     if (unknown.length === 0) return code(`(${before}${fast})`, "number");
     const tests = unknown.map(({ text }) => `typeof ${text} === "number"`);
-    const [first, second] = operands.map(({ text, type }) =>
-      type === "number" ? text : `number(${text})`
-    );
-    const slow = apply(first, second);
+    const slow = apply(asNumber(a), asNumber(b));
     return code(
       `(${before}${tests.join(" && ")} ? ${fast} : ${slow})`,
       "number",
     );
   }
 
-  #comparison({ operator, left, right }: Kind<"comparison">): Code {
+  #comparison({ operator, left, right }: ExpressionOf<"comparison">): Code {
     if (operator === "==" || operator === "~=") {
       const [a, b] = this.inOrder([left, right]);
       const isPlain = [a, b].some(({ type }) => PLAIN.has(type)) ||
@@ -378,7 +376,7 @@ export abstract class ExpressionTranslator {
     return code(`(${before}${name}(${a.text}, ${b.text}))`, "boolean");
   }
 
-  #concat({ items }: Kind<"concat">): Code {
+  #concat({ items }: ExpressionOf<"concat">): Code {
     const texts = items.map((each) => {
       const { text, type } = this.expression(each);
       return type === "string" ? text : `text(${text})`;
@@ -386,7 +384,7 @@ export abstract class ExpressionTranslator {
     return code(`(${texts.join(" + ")})`, "string");
   }
 
-  #table({ fields }: Kind<"table">): Code {
+  #table({ fields }: ExpressionOf<"table">): Code {
     const items = fields.filter(({ key }) => key === undefined);
     const last = fields.at(-1);
     const isOpen = last !== undefined && last.key === undefined &&
@@ -400,7 +398,7 @@ export abstract class ExpressionTranslator {
       key?.kind === "string" ? key.value : undefined
     );
     if (names.length <= FIELDS_MAX && areDifferentNames(names)) {
-      const record = this.chunk.nameOfRecord(names);
+      const record = this.chunk.nameOfValue(new Fields(names), "c");
       const list = fields.map(({ value }) => this.text(value)).join(", ");
       return code(`recordOf(${record}, [${list}])`, "table");
     }
@@ -463,40 +461,33 @@ export abstract class ExpressionTranslator {
       const isLast = index === expressions.length - 1;
       if (!isLast || !isMultiple(each)) return this.text(each);
       if (each.kind === "vararg") return spread(this.restName());
-      const { text, isSingle } = this.call(each as Kind<"call">);
+      const { text, isSingle } = this.call(each as ExpressionOf<"call">);
       return isSingle ? text : spread(`many(${text})`);
     }).join(", ");
   }
 
   /** Arguments for a function that may be a compiled one. */
-  #passed(expression: Kind<"call">): string {
+  #passed(expression: ExpressionOf<"call">): string {
     return this.list(
       expression.arguments,
       (values) => `...passed(${values})`,
     );
   }
 
-  #oneOf(expression: Kind<"call">): Code {
+  #oneOf(expression: ExpressionOf<"call">): Code {
     const { text, isSingle, type } = this.call(expression);
     return code(isSingle ? text : `one(${text})`, type);
   }
 
-  /** A call, with all that it returns. */
-  protected call(
-    expression: Kind<"call">,
-  ): {
-    readonly text: string;
-    readonly isSingle: boolean;
-    readonly type: StaticType;
-  } {
+  protected call(expression: ExpressionOf<"call">): CallCode {
     this.steps += STEPS;
-    const { callee, method, line } = expression;
+    const { callee, method } = expression;
     if (method !== undefined) return this.#methodCall(expression, method);
     const path = this.pathOf(callee);
     if (path !== undefined) {
       const found = this.chunk.find(path);
       if (found?.kind !== "function") return unsupported(path);
-      return this.#libraryCall(found, expression.arguments, line);
+      return this.#libraryCall(found, expression);
     }
     const loaded = this.#sharedValue(callee);
     if (loaded instanceof LuaClosure) {
@@ -507,55 +498,42 @@ export abstract class ExpressionTranslator {
     const variable = this.variableOf(callee);
     const isSingle = variable !== undefined &&
       this.chunk.factsOf(variable).isSingle;
-    return {
-      text: this.#back(`${called}(${this.#passed(expression)})`),
-      isSingle,
-      type: "any",
-    };
+    return this.#back(`${called}(${this.#passed(expression)})`, isSingle);
   }
 
   /** Calls a function in a table that others have, where it has to be still. */
-  #loadedCall(expression: Kind<"call">, loaded: LuaClosure) {
+  #loadedCall(expression: ExpressionOf<"call">, loaded: LuaClosure) {
     const { chunk } = this;
     const found = this.sharedText(expression.callee);
     const called = `(expect(${found}, ${chunk.nameOfValue(loaded)}), ${
       chunk.nameOfLoaded(loaded)
     })`;
-    const text = this.#back(`${called}(${this.#passed(expression)})`);
-    return { text, isSingle: false, type: "any" as const };
+    return this.#back(`${called}(${this.#passed(expression)})`);
   }
 
-  #libraryCall(
-    found: LibraryFunction,
-    args: readonly Expression[],
-    line: number,
-  ) {
+  #libraryCall(found: LibraryFunction, call: ExpressionOf<"call">): CallCode {
     if (found.callsBack) this.callsUnknown = true;
     const name = this.chunk.nameOfFunction(found);
-    const list = this.list(args);
+    const list = this.list(call.arguments);
     const text = found.takesLine
-      ? `${name}(${line}, [${list}])`
+      ? `${name}(${call.line}, [${list}])`
       : `${name}(${list})`;
-    return {
-      text,
-      isSingle: found.isSingle,
-      type: found.type ?? "any",
-    };
+    return { text, isSingle: found.isSingle, type: found.type ?? "any" };
   }
 
-  #methodCall(expression: Kind<"call">, method: string) {
+  #methodCall(expression: ExpressionOf<"call">, method: string) {
     const object = this.temporary();
     const list = this.#passed(expression);
     const found = `method(${object}, ${quoted(method)})`;
     const call = `${found}(${object}${list === "" ? "" : `, ${list}`})`;
     const text = `(${object} = ${this.text(expression.callee)}, ${call})`;
-    return { text: this.#back(text), isSingle: false, type: "any" as const };
+    return this.#back(text);
   }
 
   /** Tells again how many places are taken, after a call. */
-  #back(call: string): string {
+  #back(call: string, isSingle = false): CallCode {
     this.callsUnknown = true;
-    return `back(${call}, places)`;
+    return { text: `back(${call}, places)`, isSingle, type: "any" };
   }
 }
 

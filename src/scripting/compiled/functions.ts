@@ -1,20 +1,21 @@
 /** Functions and statements of Lua as functions and statements of JavaScript. */
 
-import type {
-  Block,
-  Expression,
-  FunctionTree,
-  Statement,
-  Target,
-  Variable,
+import {
+  type Block,
+  type Expression,
+  type ExpressionOf,
+  type FunctionTree,
+  isMultiple,
+  type Statement,
+  type StatementOf,
+  type Target,
+  type Variable,
 } from "../lua/ast.ts";
 import { upvaluesOf } from "./assignments.ts";
-import { type StaticType, unsupported } from "./code.ts";
+import { asNumber, type StaticType, unsupported } from "./code.ts";
 import { ExpressionTranslator } from "./expressions.ts";
 import { returnsOne } from "./returns.ts";
 import { PLACES_MAX } from "./stack.ts";
-
-type Kind<K extends Statement["kind"]> = Extract<Statement, { kind: K }>;
 
 /** Places on V8's stack that any function takes, besides its variables. */
 const FRAME_PLACES = 100;
@@ -142,7 +143,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     return `${head} {\n${this.#tick(this.steps - before)}${content}}\n`;
   }
 
-  #local({ variables, values }: Kind<"local">): string {
+  #local({ variables, values }: StatementOf<"local">): string {
     if (variables.length === 1 && values.length === 1) {
       return this.#single(variables[0], values[0]);
     }
@@ -171,9 +172,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     /** As far as they are known. */
     readonly types: readonly StaticType[];
   } {
-    const last = values.at(-1)!;
-    const isOpen = last.kind === "call" || last.kind === "vararg";
-    if (!isOpen || values.length > count) {
+    if (!isMultiple(values.at(-1)!) || values.length > count) {
       const names = values.map(() => this.chunk.newName("a"));
       const codes = values.map((each) => this.expression(each));
       const held = codes.map(({ text }, index) => `${names[index]} = ${text}`);
@@ -192,10 +191,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     };
   }
 
-  #single(
-    variable: Variable,
-    value: Expression,
-  ): string {
+  #single(variable: Variable, value: Expression): string {
     const facts = this.chunk.factsOf(variable);
     const isLasting = !this.chunk.isAssigned(variable);
     if (isLasting) {
@@ -214,7 +210,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     return `let ${facts.name} = ${text};\n`;
   }
 
-  #localFunction({ variable, value }: Kind<"localFunction">): string {
+  #localFunction({ variable, value }: StatementOf<"localFunction">): string {
     if (value.kind === "function" && !this.chunk.isAssigned(variable)) {
       return this.#lastingFunction(variable, value);
     }
@@ -227,7 +223,7 @@ export class FunctionTranslator extends ExpressionTranslator {
    */
   #lastingFunction(
     variable: Variable,
-    { proto }: Extract<Expression, { kind: "function" }>,
+    { proto }: ExpressionOf<"function">,
   ): string {
     const { chunk } = this;
     const tree = chunk.trees.inner.get(proto)!;
@@ -248,7 +244,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     return "";
   }
 
-  #assign({ targets, values }: Kind<"assign">): string {
+  #assign({ targets, values }: StatementOf<"assign">): string {
     if (targets.length === 1 && values.length === 1) {
       const [target] = targets;
       const [value] = values;
@@ -295,7 +291,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     return this.chunk.factsOf(variable).name;
   }
 
-  #if({ clauses, otherwise }: Kind<"if">): string {
+  #if({ clauses, otherwise }: StatementOf<"if">): string {
     const texts = clauses.map(({ condition, body }) =>
       `if (${this.condition(condition)}) {\n${this.#block(body)}}`
     );
@@ -305,7 +301,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     return `${texts.join(" else ")}${last}\n`;
   }
 
-  #returned({ values }: Kind<"return">): string {
+  #returned({ values }: StatementOf<"return">): string {
     if (values.length === 0) return "NO_VALUES";
     const [value] = values;
     if (values.length > 1 || value.kind === "vararg") {
@@ -317,12 +313,11 @@ export class FunctionTranslator extends ExpressionTranslator {
   // --------------------------------------------------------------------- loops
 
   #numericFor(
-    { variable, start, limit, step, body }: Kind<"numericFor">,
+    { variable, start, limit, step, body }: StatementOf<"numericFor">,
   ): string {
-    const bounds = [start, limit].map((each) => {
-      const { text, type } = this.expression(each);
-      return type === "number" ? text : `number(${text})`;
-    });
+    const bounds = [start, limit].map((each) =>
+      asNumber(this.expression(each))
+    );
     const facts = this.chunk.factsOf(variable);
     const counter = this.chunk.newName("i");
     const end = this.chunk.newName("e");
@@ -330,9 +325,9 @@ export class FunctionTranslator extends ExpressionTranslator {
     let test = `${counter} <= ${end}`;
     let next = `${counter}++`;
     if (step !== undefined) {
-      const { text, type } = this.expression(step);
+      const text = asNumber(this.expression(step));
       const by = this.chunk.newName("b");
-      head += `, ${by} = ${type === "number" ? text : `number(${text})`}`;
+      head += `, ${by} = ${text}`;
       test = `(${by} > 0 ? ${test} : ${counter} >= ${end})`;
       next = `${counter} += ${by}`;
     }
@@ -343,7 +338,7 @@ export class FunctionTranslator extends ExpressionTranslator {
     );
   }
 
-  #genericFor({ variables, values, body }: Kind<"genericFor">): string {
+  #genericFor({ variables, values, body }: StatementOf<"genericFor">): string {
     const names = variables.map((each) => this.#declare(each));
     const [value] = values;
     const path = value.kind === "call" && value.method === undefined &&
@@ -351,8 +346,7 @@ export class FunctionTranslator extends ExpressionTranslator {
       ? this.pathOf(value.callee)
       : undefined;
     if (path === "pairs" || path === "ipairs") {
-      const [table] = (value as Extract<typeof value, { kind: "call" }>)
-        .arguments;
+      const [table] = (value as ExpressionOf<"call">).arguments;
       const shared = this.sharedText(table);
       const text = shared ?? this.text(table);
       const entry = shared === undefined

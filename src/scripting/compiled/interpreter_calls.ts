@@ -109,23 +109,18 @@ export class InterpreterCalls {
 
   /** A function of compiled code that the interpreter's library can call. */
   #wrap(run: Callable): LuaFunction {
-    let wrapped = this.#wrapped.get(run);
-    if (wrapped === undefined) {
-      wrapped = (state) => {
-        const first = state.ci.funcOff + 1;
-        const args = state.stack.slice(first, state.top);
-        const results = many(
-          runInside(run, args.map((each) => this.#fromTagged(each))),
-        );
-        lapi.lua_checkstack(state, results.length);
-        for (const result of results) {
-          state.stack[state.top++] = this.#toTagged(result);
-        }
-        return results.length;
-      };
-      this.#wrapped.set(run, wrapped);
-    }
-    return wrapped;
+    return this.#wrapped.getOrInsertComputed(run, () => (state) => {
+      const first = state.ci.funcOff + 1;
+      const args = state.stack.slice(first, state.top);
+      const results = many(
+        runInside(run, args.map((each) => this.#fromTagged(each))),
+      );
+      lapi.lua_checkstack(state, results.length);
+      for (const result of results) {
+        state.stack[state.top++] = this.#toTagged(result);
+      }
+      return results.length;
+    });
   }
 
   #fromTagged(value: TValue): unknown {

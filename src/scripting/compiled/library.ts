@@ -84,7 +84,7 @@ export class Library {
       case "function": {
         if (Object.hasOwn(this.#own, path)) return this.#own[path];
         const callsBack = CALL_BACK.has(path);
-        const run = this.#direct(path, callsBack);
+        const run = this.#direct(path);
         return { kind: "function", run, isSingle: false, callsBack };
       }
       case "number":
@@ -96,15 +96,11 @@ export class Library {
   }
 
   #valueOf(path: string): unknown {
-    let table = this.#globals;
-    const names = path.split(".");
-    for (const [index, name] of names.entries()) {
-      const value = table.getString(name);
-      if (index === names.length - 1) return value;
-      if (!(value instanceof Table)) return undefined;
-      table = value;
+    let value: unknown = this.#globals;
+    for (const name of path.split(".")) {
+      value = value instanceof Table ? value.getString(name) : undefined;
     }
-    return undefined;
+    return value;
   }
 
   /** `object:name`, to be called with the object. */
@@ -119,11 +115,10 @@ export class Library {
   /** A function of the interpreter's, for arguments that are rare. */
   readonly #rest = (path: string): Callable => {
     let run: Callable | undefined = undefined;
-    return (...args) =>
-      (run ??= this.#direct(path, CALL_BACK.has(path)))(...args);
+    return (...args) => (run ??= this.#direct(path))(...args);
   };
 
-  #direct(path: string, callsBack: boolean): Callable {
-    return this.#calls.direct(tagged(this.#valueOf(path)), callsBack);
+  #direct(path: string): Callable {
+    return this.#calls.direct(tagged(this.#valueOf(path)), CALL_BACK.has(path));
   }
 }

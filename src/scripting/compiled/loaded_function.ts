@@ -67,12 +67,10 @@ export class LoadedTranslator {
   }
 
   #nameOf(closure: LuaClosure): string {
-    let name = this.#names.get(closure);
-    if (name === undefined) {
-      name = this.chunk.newName("v");
-      this.#names.set(closure, name);
-    }
-    return name;
+    return this.#names.getOrInsertComputed(
+      closure,
+      () => this.chunk.newName("v"),
+    );
   }
 
   #treeOf({ p }: LuaClosure): FunctionTree {

@@ -10,12 +10,7 @@ import {
 
 /** The common functions, for arguments that are numbers. */
 export function mathFunctions(rest: FindRest): LibraryFunctions {
-  const [abs, ceil, max, min] = [
-    "math.abs",
-    "math.ceil",
-    "math.max",
-    "math.min",
-  ].map(rest);
+  const [abs, ceil] = ["math.abs", "math.ceil"].map(rest);
   return {
     "math.floor": written({
       run: (value) =>
@@ -34,11 +29,11 @@ export function mathFunctions(rest: FindRest): LibraryFunctions {
     // Of equal values Lua gives the first, which `Math.max` does not for 0 and -0.
     "math.max": ofTwoNumbers(
       (first, second) => second > first ? second : first,
-      max,
+      rest("math.max"),
     ),
     "math.min": ofTwoNumbers(
       (first, second) => second < first ? second : first,
-      min,
+      rest("math.min"),
     ),
   };
 }

@@ -5,8 +5,11 @@
  * @module
  */
 
-import type { MachineParts } from "../machine.ts";
-import type { ScriptEnvironment, ScriptHost } from "../context.ts";
+import type {
+  MachineParts,
+  ScriptEnvironment,
+  ScriptHost,
+} from "../context.ts";
 import { type LuaState, meter, type Table } from "../lua/mod.ts";
 import { Bail, bail } from "./bail.ts";
 import { InterpreterCalls } from "./interpreter_calls.ts";
@@ -58,7 +61,7 @@ export class CompiledScripts implements Compiler {
     this.#library = new Library(
       globals,
       this.#calls,
-      redisLibrary({ ...parts, chunkName, host: () => this.#host! }),
+      redisLibrary(parts, chunkName, () => this.#host!),
     );
   }
 

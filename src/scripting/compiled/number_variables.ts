@@ -75,9 +75,7 @@ function givenValues(
   const given = new Map<Variable, (Given | undefined)[]>();
   for (const { tree, statements, upvalues } of scopes) {
     const give = (variable: Variable, value: Expression | undefined): void => {
-      const values = given.get(variable) ?? [];
-      given.set(variable, values);
-      values.push(value && { value, upvalues });
+      given.getOrInsert(variable, []).push(value && { value, upvalues });
     };
     for (const each of tree.parameters) give(each, undefined);
     if (tree.argVariable !== undefined) give(tree.argVariable, undefined);

@@ -11,22 +11,8 @@ import {
 } from "../lua/mod.ts";
 import { ChunkContext } from "./chunk_context.ts";
 import { Unsupported } from "./code.ts";
-import {
-  field,
-  fieldOf,
-  FieldSite,
-  setField,
-  setFieldOf,
-  sharedField,
-} from "./field_site.ts";
-import {
-  addItems,
-  argTable,
-  emptyTable,
-  Fields,
-  listOf,
-  recordOf,
-} from "./constructors.ts";
+import * as constructors from "./constructors.ts";
+import * as fields from "./field_site.ts";
 import { FunctionTranslator } from "./functions.ts";
 import { newFactory } from "./generated_code.ts";
 import { type LoadedFunction, LoadedTranslator } from "./loaded_function.ts";
@@ -86,36 +72,13 @@ export function translate(
     ? translateScript(source, library)
     : translateFunction(source, library);
   const names: Readonly<Record<string, unknown>> = {
-    ...{ meter, modulo, power, field, fieldOf, setField, setFieldOf },
-    ...{ argTable, sharedField },
-    ...{
-      addItems,
-      emptyTable,
-      listOf,
-      recordOf,
-      Traversal,
-      back,
-      enter,
-      passed,
-    },
+    ...{ meter, modulo, power, Traversal, back, enter, passed },
     method: library.method,
+    ...constructors,
+    ...fields,
     ...operations,
     ...values,
-    ...Object.fromEntries(
-      chunk.fields.map((name, index) => [
-        `s${index}`,
-        new FieldSite(name),
-      ]),
-    ),
-    ...Object.fromEntries(
-      chunk.records.map((names, index) => [`c${index}`, new Fields(names)]),
-    ),
-    ...Object.fromEntries(
-      chunk.functions.map(({ run }, index) => [`f${index}`, run]),
-    ),
-    ...Object.fromEntries(
-      chunk.values.map((value, index) => [`k${index}`, value]),
-    ),
+    ...Object.fromEntries(chunk.given),
   };
   const text = `"use strict";
 const { pause, ${Object.keys(names).join(", ")} } = names;

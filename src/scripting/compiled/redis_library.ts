@@ -1,12 +1,10 @@
 /** The functions of the table `redis` that compiled code calls itself. */
 
-import type { ArgumentWriter } from "../arguments.ts";
 import { CommandCalls } from "../command_calls.ts";
-import type { ScriptEnvironment, ScriptHost } from "../context.ts";
+import type { MachineParts, ScriptHost } from "../context.ts";
 import { HeapFull, type Table } from "../lua/mod.ts";
-import type { ReplyReader } from "../reply_to_lua.ts";
 import { bail } from "./bail.ts";
-import { isInteger, type LibraryFunction, written } from "./names.ts";
+import { isInteger, type LibraryFunctions, written } from "./names.ts";
 import { NO_VALUES } from "./values.ts";
 
 /** A command has failed, which ends the script. */
@@ -26,27 +24,19 @@ export class ServerFailure extends Error {
   override readonly name = "ServerFailure";
 }
 
-/** Dependencies of the functions. */
-export interface RedisLibraryParts {
-  readonly environment: ScriptEnvironment;
-  readonly writer: ArgumentWriter;
-  readonly reader: ReplyReader;
-  /** Chunk that errors name. */
-  readonly chunkName: string;
-  host(): ScriptHost;
-}
-
+/** @param chunkName errors name it */
 export function redisLibrary(
-  parts: RedisLibraryParts,
-): Readonly<Record<string, LibraryFunction>> {
-  const { writer } = parts;
-  const calls = new CommandCalls(parts.environment, parts.reader);
+  { environment, reader, writer }: MachineParts,
+  chunkName: string,
+  host: () => ScriptHost,
+): LibraryFunctions {
+  const calls = new CommandCalls(environment, reader);
 
   function run(args: readonly unknown[]): unknown {
     if (args.length === 0) bail("a command without a name");
     if (writer.fillWith(args) !== undefined) bail("an argument that is none");
     try {
-      return calls.run(parts.host(), args.length);
+      return calls.run(host(), args.length);
     } catch (error) {
       throw error instanceof HeapFull
         ? error
@@ -54,31 +44,24 @@ export function redisLibrary(
     }
   }
 
-  const facts = { kind: "function", isSingle: true, takesLine: true } as const;
   return {
-    "redis.call": {
-      ...facts,
+    "redis.call": written({
       run: (line, args) => {
         const value = run(args as readonly unknown[]);
-        if (calls.isError) {
-          throw new CommandFailure(
-            value as Table,
-            parts.chunkName,
-            line as number,
-          );
-        }
-        return value;
+        if (!calls.isError) return value;
+        throw new CommandFailure(value as Table, chunkName, line as number);
       },
-    },
-    "redis.pcall": {
-      ...facts,
+      takesLine: true,
+    }),
+    "redis.pcall": written({
       run: (_, args) => run(args as readonly unknown[]),
-    },
+      takesLine: true,
+    }),
     "redis.log": written({
       run: (...args) => {
         const [level] = args;
         const isSilent = args.length > 1 && isInteger(level) && level >= 0 &&
-          level < parts.environment.logLevel();
+          level < environment.logLevel();
         return isSilent ? NO_VALUES : bail("a message, which would stay");
       },
       isSingle: false,

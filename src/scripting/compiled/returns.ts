@@ -1,6 +1,11 @@
 /** Whether a function always returns exactly one value. */
 
-import type { Block, FunctionTree, Statement } from "../lua/ast.ts";
+import {
+  type Block,
+  type FunctionTree,
+  isMultiple,
+  type Statement,
+} from "../lua/ast.ts";
 import { blocksOf } from "./assignments.ts";
 
 export function returnsOne({ body }: FunctionTree): boolean {
@@ -32,5 +37,5 @@ function isOneAtMost(statement: Statement): boolean {
   }
   const [value, ...others] = statement.values;
   return value !== undefined && others.length === 0 &&
-    value.kind !== "call" && value.kind !== "vararg";
+    !isMultiple(value);
 }

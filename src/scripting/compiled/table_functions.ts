@@ -1,6 +1,6 @@
 /** Functions on tables, as compiled code calls them. */
 
-import { countValue, numberToText, spend, Table } from "../lua/mod.ts";
+import { countValue, spend, Table } from "../lua/mod.ts";
 import { bail } from "./bail.ts";
 import { sortBy } from "./function_sort.ts";
 import type { InterpreterCalls } from "./interpreter_calls.ts";
@@ -11,7 +11,7 @@ import {
   type LibraryFunctions,
   written,
 } from "./names.ts";
-import { rawItem, setItemOf } from "./operations.ts";
+import { rawItem, setItemOf, text as textOf } from "./operations.ts";
 import { sortPlain } from "./plain_sort.ts";
 import { runInside } from "./stack.ts";
 import { type Callable, isNan, NO_VALUES } from "./values.ts";
@@ -113,11 +113,7 @@ function join(
   let text = "";
   for (let index = start; index <= end; index++) {
     countValue(thread, PIECE_BYTES);
-    const value = rawItem(table, index);
-    if (typeof value === "string") text += value;
-    else if (typeof value === "number" && value === value) {
-      text += numberToText(value);
-    } else bail("no text");
+    text += textOf(rawItem(table, index));
     if (index < end) text += separator;
   }
   return text;

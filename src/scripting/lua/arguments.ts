@@ -2,6 +2,9 @@
 
 import { argumentError, argumentTypeError } from "./errors.ts";
 import {
+  CClosure,
+  ldo,
+  LUA_TFUNCTION,
   type LuaFunction,
   type LuaState,
   NIL,
@@ -13,7 +16,7 @@ import { toNumber } from "./metamethods.ts";
 import { announceText } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import type { Table } from "./table.ts";
-import { untagged } from "./tags.ts";
+import { put, tagged, untagged } from "./tags.ts";
 
 /** Type tags; as an enumeration of this file they are plain numbers. */
 const enum Type {
@@ -60,9 +63,14 @@ export function checkTable(state: LuaState, index: number): Table {
   return value.value as Table;
 }
 
+/** Whether a value is a function, in Lua or in TypeScript. */
+export function isFunction({ type }: TValue): boolean {
+  return (type & 0x0f) === LUA_TFUNCTION;
+}
+
 export function checkFunction(state: LuaState, index: number): TValue {
   const value = argument(state, index);
-  if ((value.type & 0x0f) !== 6) argumentTypeError(state, index, "function");
+  if (!isFunction(value)) argumentTypeError(state, index, "function");
   return value;
 }
 
@@ -78,6 +86,12 @@ export function toInteger(value: number): number {
   return value >= -(2 ** 63) && value < 2 ** 63
     ? Math.trunc(value) + 0
     : -(2 ** 63);
+}
+
+/** C's conversion to `unsigned long`, or to `long` when negative, on x86. */
+export function toLong(value: number): bigint {
+  if (value >= 2 ** 63) return value < 2 ** 64 ? BigInt(Math.trunc(value)) : 0n;
+  return BigInt(toInteger(value));
 }
 
 export function checkInteger(state: LuaState, index: number): number {
@@ -159,12 +173,32 @@ export function pushNumber(state: LuaState, value: number): void {
   push(state, Type.Number, value);
 }
 
-export function pushText(state: LuaState, text: string): void {
-  push(state, Type.String, text);
+/** Pushes a library function's only result, a value without a tag. Gives their number. */
+export function result(state: LuaState, value: unknown): number {
+  state.stack[state.top++] = tagged(value);
+  return 1;
 }
 
-export function pushTable(state: LuaState, table: Table): void {
-  push(state, Type.Table, table);
+/** The same of several. */
+export function results(state: LuaState, ...values: unknown[]): number {
+  for (let i = 0; i < values.length; i++) result(state, values[i]);
+  return values.length;
+}
+
+/** A function that finds `value` with {@linkcode boundValue} whenever it is called. */
+export function bound(
+  state: LuaState,
+  run: LuaFunction,
+  value: unknown,
+): unknown {
+  const closure = new CClosure(state, run, 1);
+  put(closure.upvalue[0], value);
+  return closure;
+}
+
+export function boundValue<Value>(state: LuaState): Value {
+  const { upvalue } = state.ci.func.value as { upvalue: TValue[] };
+  return upvalue[0].value as Value;
 }
 
 export function pushValue(state: LuaState, value: TValue): void {
@@ -182,24 +216,23 @@ export function setCount(state: LuaState, count: number): void {
 const VALUES_MAX = 8000;
 
 /** Makes room for `count` more values; says whether so many are allowed. */
-export function hasRoomFor(
-  state: LuaState,
-  count: number,
-  grow: (state: LuaState, count: number) => void,
-): boolean {
+export function hasRoomFor(state: LuaState, count: number): boolean {
   if (argumentCount(state) + count > VALUES_MAX) return false;
-  if (state.stack_last - state.top <= count) grow(state, count);
+  if (state.stack_last - state.top <= count) ldo.luaD_growstack(state, count);
   const top = state.top + count;
   if (state.ci.top < top) state.ci.top = top;
   return true;
 }
 
-/** Adds functions to a library's table. */
-export function register(
-  table: Table,
-  functions: Readonly<Record<string, LuaFunction>>,
-): void {
-  for (const [name, run] of Object.entries(functions)) {
-    table.setNode(name, run);
+/** Functions, constants and tables by their names in a table. */
+export type Members = Readonly<
+  Record<string, LuaFunction | number | string | Table | null>
+>;
+
+/** Puts members into a table, in their order. */
+export function fill(table: Table, members: Members): Table {
+  for (const [name, member] of Object.entries(members)) {
+    table.setNode(name, member);
   }
+  return table;
 }

@@ -19,81 +19,65 @@ export interface UpvalueSource {
   readonly from: Variable | number;
 }
 
-export type Expression =
-  | ConstantExpression
-  | { readonly kind: "vararg"; readonly line: number }
+export type Expression = ExpressionParts & { readonly line: number };
+
+type ExpressionParts =
+  | { readonly kind: "nil" | "true" | "false" }
+  | { readonly kind: "number"; readonly value: number }
+  | { readonly kind: "string"; readonly value: string }
+  | { readonly kind: "vararg" }
   | {
     readonly kind: "function";
-    readonly line: number;
     readonly proto: Proto;
     readonly upvalues: readonly UpvalueSource[];
   }
-  | {
-    readonly kind: "local";
-    readonly line: number;
-    readonly variable: Variable;
-  }
-  | {
-    readonly kind: "upvalue";
-    readonly line: number;
-    readonly index: number;
-    readonly name: string;
-  }
-  | { readonly kind: "global"; readonly line: number; readonly name: string }
+  | { readonly kind: "local"; readonly variable: Variable }
+  | { readonly kind: "upvalue"; readonly index: number; readonly name: string }
+  | { readonly kind: "global"; readonly name: string }
   | {
     readonly kind: "index";
-    readonly line: number;
     readonly object: Expression;
     readonly key: Expression;
   }
   | CallExpression
   | {
     readonly kind: "and" | "or";
-    readonly line: number;
     readonly left: Expression;
     readonly right: Expression;
   }
   | {
     readonly kind: "unary";
-    readonly line: number;
     readonly operator: "not" | "-" | "#";
     readonly operand: Expression;
   }
   | {
     readonly kind: "arithmetic";
-    readonly line: number;
     readonly operator: ArithmeticOperator;
     readonly left: Expression;
     readonly right: Expression;
   }
   | {
     readonly kind: "comparison";
-    readonly line: number;
     readonly operator: ComparisonOperator;
     readonly left: Expression;
     readonly right: Expression;
   }
-  | {
-    readonly kind: "concat";
-    readonly line: number;
-    readonly items: readonly Expression[];
-  }
-  | {
-    readonly kind: "table";
-    readonly line: number;
-    readonly fields: readonly TableField[];
-  }
+  | { readonly kind: "concat"; readonly items: readonly Expression[] }
+  | { readonly kind: "table"; readonly fields: readonly TableField[] }
   /** In parentheses: of several values the first. */
-  | {
-    readonly kind: "paren";
-    readonly line: number;
-    readonly inner: Expression;
-  };
+  | { readonly kind: "paren"; readonly inner: Expression };
 
-export type ConstantExpression =
-  | { readonly kind: "nil" | "true" | "false"; readonly line: number }
-  | { readonly kind: "number"; readonly line: number; readonly value: number }
-  | { readonly kind: "string"; readonly line: number; readonly value: string };
+/** An expression of a certain kind. */
+export type ExpressionOf<Kind> = Extract<Expression, { kind: Kind }>;
+
+export type ConstantExpression = ExpressionOf<
+  "nil" | "true" | "false" | "number" | "string"
+>;
+
+/** Whether an expression may give several values, or none. */
+export function isMultiple({ kind }: Expression): boolean {
+  return kind === "call" || kind === "vararg";
+}
 
 export type ArithmeticOperator = "+" | "-" | "*" | "/" | "%" | "^";
 export type ComparisonOperator = "==" | "~=" | "<" | "<=" | ">" | ">=";
@@ -116,10 +100,7 @@ export interface TableField {
   readonly line: number;
 }
 
-export type Target = Extract<
-  Expression,
-  { kind: "local" | "upvalue" | "global" | "index" }
->;
+export type Target = ExpressionOf<"local" | "upvalue" | "global" | "index">;
 
 export interface Block {
   readonly statements: readonly Statement[];
@@ -129,46 +110,41 @@ export interface Block {
   readonly endLine: number;
 }
 
-export type Statement =
+export type Statement = StatementParts & { readonly line: number };
+
+/** A statement of a certain kind. */
+export type StatementOf<Kind> = Extract<Statement, { kind: Kind }>;
+
+type StatementParts =
   | {
     readonly kind: "local";
-    readonly line: number;
     readonly variables: readonly Variable[];
     readonly values: readonly Expression[];
   }
   | {
     readonly kind: "assign";
-    readonly line: number;
     readonly targets: readonly Target[];
     readonly values: readonly Expression[];
   }
   | {
     readonly kind: "localFunction";
-    readonly line: number;
     readonly variable: Variable;
     readonly value: Expression;
   }
-  | {
-    readonly kind: "call";
-    readonly line: number;
-    readonly call: CallExpression;
-  }
-  | { readonly kind: "do"; readonly line: number; readonly body: Block }
+  | { readonly kind: "call"; readonly call: CallExpression }
+  | { readonly kind: "do"; readonly body: Block }
   | {
     readonly kind: "while";
-    readonly line: number;
     readonly condition: Expression;
     readonly body: Block;
   }
   | {
     readonly kind: "repeat";
-    readonly line: number;
     readonly condition: Expression;
     readonly body: Block;
   }
   | {
     readonly kind: "if";
-    readonly line: number;
     readonly clauses: readonly {
       readonly condition: Expression;
       readonly body: Block;
@@ -177,7 +153,6 @@ export type Statement =
   }
   | {
     readonly kind: "numericFor";
-    readonly line: number;
     readonly variable: Variable;
     readonly start: Expression;
     readonly limit: Expression;
@@ -186,17 +161,12 @@ export type Statement =
   }
   | {
     readonly kind: "genericFor";
-    readonly line: number;
     readonly variables: readonly Variable[];
     readonly values: readonly Expression[];
     readonly body: Block;
   }
-  | {
-    readonly kind: "return";
-    readonly line: number;
-    readonly values: readonly Expression[];
-  }
-  | { readonly kind: "break"; readonly line: number };
+  | { readonly kind: "return"; readonly values: readonly Expression[] }
+  | { readonly kind: "break" };
 
 /** A whole function, for the code generator. */
 export interface FunctionTree {

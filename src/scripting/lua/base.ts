@@ -4,22 +4,20 @@ import {
   argument,
   argumentCount,
   checkAny,
+  checkFunction,
   checkInt,
   checkOption,
   checkTable,
   checkText,
+  fill,
   hasRoomFor,
   isNone,
   optionalInt,
   optionalText,
   push,
-  pushBoolean,
-  pushNil,
-  pushNumber,
-  pushTable,
-  pushText,
   pushValue,
-  register,
+  result,
+  results,
   setCount,
 } from "./arguments.ts";
 import { textOf } from "./concatenate.ts";
@@ -28,16 +26,14 @@ import {
   isFalse,
   libraryError,
   passOnKill,
+  pushText,
   runError,
   typeName,
   where,
 } from "./errors.ts";
 import {
   lapi,
-  ldo,
   LUA_MULTRET,
-  LUA_TFUNCTION,
-  LUA_TLCF,
   LUA_TNIL,
   LUA_TSTRING,
   LUA_TTABLE,
@@ -50,7 +46,7 @@ import { areEqual, metatableOf, toNumber } from "./metamethods.ts";
 import { stringToInteger } from "./string_to_integer.ts";
 import { globalsOf, loadText } from "./state.ts";
 import { entry, Table } from "./table.ts";
-import { keyProblem, READ_ONLY, tagged, untagged } from "./tags.ts";
+import { keyProblem, put, READ_ONLY, tagged, untagged } from "./tags.ts";
 import { iterators } from "./instructions.ts";
 
 const GC_OPTIONS = [
@@ -68,12 +64,10 @@ function addressOf(value: unknown): string {
   ) {
     return "(nil)";
   }
-  let address = addresses.get(value);
-  if (address === undefined) {
-    lastAddress += 0x20;
-    address = lastAddress;
-    addresses.set(value, address);
-  }
+  const address = addresses.getOrInsertComputed(
+    value,
+    () => lastAddress += 0x20,
+  );
   return `0x${address.toString(16)}`;
 }
 
@@ -91,8 +85,7 @@ function tostring(state: LuaState): number {
     lapi.lua_callk(state, 1, 1, null, () => 1);
     return 1;
   }
-  pushText(state, describe(value));
-  return 1;
+  return result(state, describe(value));
 }
 
 /** The text of `tostring` without metamethods. */
@@ -106,18 +99,10 @@ export function describe(value: TValue): string {
 
 function tonumber(state: LuaState): number {
   const base = optionalInt(state, 2, 10);
-  if (base === 10) {
-    const value = toNumber(checkAny(state, 1));
-    if (value === undefined) pushNil(state);
-    else pushNumber(state, value);
-    return 1;
-  }
+  if (base === 10) return result(state, toNumber(checkAny(state, 1)));
   const text = checkText(state, 1);
   if (base < 2 || base > 36) argumentError(state, 2, "base out of range");
-  const value = stringToInteger(text, base);
-  if (value === undefined) pushNil(state);
-  else pushNumber(state, value);
-  return 1;
+  return result(state, stringToInteger(text, base));
 }
 
 function assert(state: LuaState): number {
@@ -145,9 +130,7 @@ function error(state: LuaState): number {
 function pcall(state: LuaState): number {
   if (argumentCount(state) === 0) {
     // Redis calls what it has put there for the first result.
-    pushBoolean(state, false);
-    pushText(state, "attempt to call a boolean value");
-    return 2;
+    return results(state, false, "attempt to call a boolean value");
   }
   const { stack, ci } = state;
   // The first result goes below what the function gives.
@@ -176,10 +159,7 @@ function finishPcall(state: LuaState, status: number): number {
     if (problem.type === LUA_TTABLE) {
       const text = tagged((problem.value as Table).getString("err"));
       if (textOf(text) === undefined) pushValue(state, text);
-      else {
-        problem.type = text.type;
-        problem.value = text.value;
-      }
+      else put(problem, text.value);
     }
   }
   return argumentCount(state);
@@ -199,9 +179,7 @@ function xpcall(state: LuaState): number {
 function finishXpcall(state: LuaState, status: number): number {
   const failed = status > 1;
   if (failed) passOnKill(state);
-  const first = argument(state, 1);
-  first.type = 1;
-  first.value = !failed;
+  put(argument(state, 1), !failed);
   return argumentCount(state);
 }
 
@@ -209,8 +187,7 @@ function select(state: LuaState): number {
   const count = argumentCount(state);
   const first = argument(state, 1);
   if (first.type === LUA_TSTRING && first.value === "#") {
-    pushNumber(state, count - 1);
-    return 1;
+    return result(state, count - 1);
   }
   let index = checkInt(state, 1);
   if (index < 0) index = count + index;
@@ -227,7 +204,7 @@ function unpack(state: LuaState): number {
     : checkInt(state, 3);
   if (start > end) return 0;
   const count = (end - start + 1) | 0;
-  if (count <= 0 || !hasRoomFor(state, count, ldo.luaD_growstack)) {
+  if (count <= 0 || !hasRoomFor(state, count)) {
     libraryError(state, "too many results to unpack");
   }
   spend(8 * count);
@@ -242,53 +219,35 @@ function next(state: LuaState): number {
   setCount(state, 2);
   const found = table.next(untagged(argument(state, 2)));
   if (found === undefined) runError(state, "invalid key to 'next'");
-  if (found) {
-    pushValue(state, tagged(entry.key));
-    pushValue(state, tagged(entry.value));
-    return 2;
-  }
-  pushNil(state);
-  return 1;
+  return found
+    ? results(state, entry.key, entry.value)
+    : result(state, undefined);
 }
 
 function pairs(state: LuaState): number {
-  const table = checkTable(state, 1);
-  push(state, LUA_TLCF, next);
-  pushTable(state, table);
-  pushNil(state);
-  return 3;
+  return results(state, next, checkTable(state, 1), undefined);
 }
 
 function ipairsStep(state: LuaState): number {
   const index = (checkInt(state, 2) + 1) | 0;
-  const table = checkTable(state, 1);
-  const value = table.getNumber(index);
-  if (value === undefined) return 0;
-  pushNumber(state, index);
-  pushValue(state, tagged(value));
-  return 2;
+  const value = checkTable(state, 1).getNumber(index);
+  return value === undefined ? 0 : results(state, index, value);
 }
 
 function ipairs(state: LuaState): number {
-  const table = checkTable(state, 1);
-  push(state, LUA_TLCF, ipairsStep);
-  pushTable(state, table);
-  pushNumber(state, 0);
-  return 3;
+  return results(state, ipairsStep, checkTable(state, 1), 0);
 }
 
 function rawequal(state: LuaState): number {
   const left = checkAny(state, 1);
   const right = checkAny(state, 2);
-  pushBoolean(state, areEqual(null, left, right));
-  return 1;
+  return result(state, areEqual(null, left, right));
 }
 
 function rawget(state: LuaState): number {
   const table = checkTable(state, 1);
   const key = checkAny(state, 2);
-  pushValue(state, tagged(table.get(untagged(key))));
-  return 1;
+  return result(state, table.get(untagged(key)));
 }
 
 function rawset(state: LuaState): number {
@@ -305,16 +264,9 @@ function rawset(state: LuaState): number {
 }
 
 function getmetatable(state: LuaState): number {
-  const value = checkAny(state, 1);
-  const metatable = metatableOf(state, value);
-  if (metatable === null) {
-    pushNil(state);
-    return 1;
-  }
-  const shown = tagged(metatable.getString("__metatable"));
-  if (shown.type !== 0) pushValue(state, shown);
-  else pushTable(state, metatable);
-  return 1;
+  const metatable = metatableOf(state, checkAny(state, 1)) ?? undefined;
+  const shown = metatable?.getString("__metatable");
+  return result(state, shown === undefined ? metatable : shown);
 }
 
 function setmetatable(state: LuaState): number {
@@ -335,8 +287,7 @@ function setmetatable(state: LuaState): number {
 }
 
 function type(state: LuaState): number {
-  pushText(state, typeName(checkAny(state, 1).type));
-  return 1;
+  return result(state, typeName(checkAny(state, 1).type));
 }
 
 function collectgarbage(state: LuaState): number {
@@ -344,27 +295,16 @@ function collectgarbage(state: LuaState): number {
   const value = optionalInt(state, 2, 0);
   const { control } = state.l_G;
   // V8 collects when it thinks fit; the settings are only remembered.
-  switch (option) {
-    case "step":
-      pushBoolean(state, false);
-      break;
-    case "count":
-      pushNumber(state, control.measureBytes() / 1024);
-      break;
-    case "setpause":
-    case "setstepmul":
-      pushNumber(state, control.collector[option]);
-      control.collector[option] = value;
-      break;
-    default:
-      pushNumber(state, 0);
-  }
-  return 1;
+  if (option === "step") return result(state, false);
+  if (option === "count") return result(state, control.measureBytes() / 1024);
+  if (option !== "setpause" && option !== "setstepmul") return result(state, 0);
+  const before = control.collector[option];
+  control.collector[option] = value;
+  return result(state, before);
 }
 
 function gcinfo(state: LuaState): number {
-  pushNumber(state, Math.floor(state.l_G.control.measureBytes() / 1024));
-  return 1;
+  return result(state, Math.floor(state.l_G.control.measureBytes() / 1024));
 }
 
 function loadstring(state: LuaState): number {
@@ -375,34 +315,19 @@ function loadstring(state: LuaState): number {
 /** `load(f)`: `f` gives pieces of the text until it gives nil or "". */
 function load(state: LuaState): number {
   const chunkName = optionalText(state, 2, "=(load)");
-  const reader = argument(state, 1);
-  if ((reader.type & 0x0f) !== LUA_TFUNCTION) {
-    argumentError(
-      state,
-      1,
-      `function expected, got ${typeName(isNone(state, 1) ? -1 : reader.type)}`,
-    );
-  }
+  const reader = checkFunction(state, 1);
   let source = "";
   for (;;) {
     pushValue(state, reader);
     const status = lapi.lua_pcall(state, 0, 1, 0);
     if (status !== 0) passOnKill(state);
     const piece = state.stack[--state.top];
-    if (status !== 0) {
-      pushNil(state);
-      pushValue(state, piece);
-      return 2;
-    }
+    if (status !== 0) return results(state, undefined, untagged(piece));
     if (piece.type === LUA_TNIL) break;
     const text = textOf(piece);
     if (text === undefined) {
-      pushNil(state);
-      pushText(
-        state,
-        `${where(state, 1)}reader function must return a string`,
-      );
-      return 2;
+      const problem = `${where(state, 1)}reader function must return a string`;
+      return results(state, undefined, problem);
     }
     if (text === "") break;
     allocate(text.length);
@@ -416,14 +341,10 @@ function pushLoaded(
   source: string,
   chunkName: string,
 ): number {
-  const result = loadText(state, source, chunkName);
-  if ("error" in result) {
-    pushNil(state);
-    pushText(state, result.error);
-    return 2;
-  }
-  push(state, LUA_TFUNCTION, result.closure);
-  return 1;
+  const loaded = loadText(state, source, chunkName);
+  return "error" in loaded
+    ? results(state, undefined, loaded.error)
+    : result(state, loaded.closure);
 }
 
 /** Adds the basic functions to the globals. */
@@ -431,11 +352,11 @@ export function openBase(state: LuaState): void {
   const globals = globalsOf(state);
   iterators.next = next;
   iterators.ipairs = ipairsStep;
-  register(globals, {
+  fill(globals, {
     ...{ assert, collectgarbage, error, gcinfo, getmetatable, ipairs, load },
     ...{ loadstring, next, pairs, pcall, rawequal, rawget, rawset, select },
     ...{ setmetatable, tonumber, tostring, type, unpack, xpcall },
+    _G: globals,
+    _VERSION: "Lua 5.1",
   });
-  globals.setNode("_G", globals);
-  globals.setNode("_VERSION", "Lua 5.1");
 }

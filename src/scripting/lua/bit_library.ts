@@ -4,15 +4,12 @@ import {
   argument,
   argumentCount,
   isNone,
-  pushNumber,
-  pushText,
-  register,
+  type Members,
+  result,
 } from "./arguments.ts";
 import { argumentTypeError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { toNumber } from "./metamethods.ts";
-import { globalsOf } from "./state.ts";
-import { Table } from "./table.ts";
 
 /** Adding it moves the integer part of a number to the low bits of its mantissa. */
 const BIAS = 2 ** 52 + 2 ** 51;
@@ -34,28 +31,23 @@ function bits(state: LuaState, index: number): number {
 
 function all(combine: (left: number, right: number) => number) {
   return (state: LuaState): number => {
-    let result = bits(state, 1);
+    let value = bits(state, 1);
     for (let index = argumentCount(state); index > 1; index--) {
-      result = combine(result, bits(state, index));
+      value = combine(value, bits(state, index));
     }
-    pushNumber(state, result);
-    return 1;
+    return result(state, value);
   };
 }
 
 function shift(combine: (value: number, count: number) => number) {
   return (state: LuaState): number => {
     const value = bits(state, 1);
-    pushNumber(state, combine(value, bits(state, 2) & 31) | 0);
-    return 1;
+    return result(state, combine(value, bits(state, 2) & 31) | 0);
   };
 }
 
 function one(calculate: (value: number) => number) {
-  return (state: LuaState): number => {
-    pushNumber(state, calculate(bits(state, 1)));
-    return 1;
-  };
+  return (state: LuaState): number => result(state, calculate(bits(state, 1)));
 }
 
 function tohex(state: LuaState): number {
@@ -64,28 +56,23 @@ function tohex(state: LuaState): number {
   const text = (value >>> 0).toString(16).padStart(8, "0");
   const count = Math.min(8, Math.abs(wanted));
   const digits = text.slice(8 - count);
-  pushText(state, wanted < 0 ? digits.toUpperCase() : digits);
-  return 1;
+  return result(state, wanted < 0 ? digits.toUpperCase() : digits);
 }
 
-export function openBit(state: LuaState): void {
-  const table = new Table();
-  register(table, {
-    tohex,
-    tobit: one((value) => value),
-    bnot: one((value) => ~value),
-    bswap: one((value) =>
-      (value >>> 24) | ((value >>> 8) & 0xff00) | ((value & 0xff00) << 8) |
-      (value << 24)
-    ),
-    band: all((left, right) => left & right),
-    bor: all((left, right) => left | right),
-    bxor: all((left, right) => left ^ right),
-    lshift: shift((value, count) => value << count),
-    rshift: shift((value, count) => value >>> count),
-    arshift: shift((value, count) => value >> count),
-    rol: shift((value, count) => (value << count) | (value >>> (32 - count))),
-    ror: shift((value, count) => (value >>> count) | (value << (32 - count))),
-  });
-  globalsOf(state).setNode("bit", table);
-}
+export const BIT: Members = {
+  tohex,
+  tobit: one((value) => value),
+  bnot: one((value) => ~value),
+  bswap: one((value) =>
+    (value >>> 24) | ((value >>> 8) & 0xff00) | ((value & 0xff00) << 8) |
+    (value << 24)
+  ),
+  band: all((left, right) => left & right),
+  bor: all((left, right) => left | right),
+  bxor: all((left, right) => left ^ right),
+  lshift: shift((value, count) => value << count),
+  rshift: shift((value, count) => value >>> count),
+  arshift: shift((value, count) => value >> count),
+  rol: shift((value, count) => (value << count) | (value >>> (32 - count))),
+  ror: shift((value, count) => (value >>> count) | (value << (32 - count))),
+};

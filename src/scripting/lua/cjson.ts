@@ -3,17 +3,13 @@
 import {
   argument,
   argumentCount,
-  checkInteger,
   checkOption,
   checkText,
-  pushBoolean,
+  fill,
+  optionalInt,
   pushNil,
-  pushNumber,
-  pushTable,
-  pushText,
-  pushValue,
-  register,
-  setCount,
+  result,
+  results,
 } from "./arguments.ts";
 import { JsonSettings } from "./cjson_settings.ts";
 import { decodeJson } from "./cjson_decode.ts";
@@ -26,81 +22,49 @@ import {
   type LuaState,
 } from "./fengari.ts";
 import { getTable } from "./metamethods.ts";
-import { globalsOf } from "./state.ts";
 import { Table } from "./table.ts";
 import { tagged, untagged } from "./tags.ts";
 
 const INT_MAX = 2 ** 31 - 1;
 
-type IntegerSetting =
-  | ("sparseRatio" | "sparseSafe" | "encodeMaxDepth" | "decodeMaxDepth")
-  | "numberPrecision";
-type ChoiceSetting =
-  | ("sparseConvert" | "encodeInvalidNumbers" | "decodeInvalidNumbers")
-  | ("keepBuffer" | "markArrays");
-
-const OFF_ON = ["off", "on"];
-
-/** Takes an integer argument into a setting, if there is one, and pushes what it is then. */
-function integerOption(
+/** Takes the argument at `index` into a setting, if there is one; gives what it is then. */
+type Option = (
   state: LuaState,
   index: number,
   settings: JsonSettings,
-  name: IntegerSetting,
-  min: number,
-  max: number,
-): void {
-  if (argument(state, index).type !== LUA_TNIL) {
-    const value = checkInteger(state, index) | 0;
+) => unknown;
+
+function integer(name: keyof JsonSettings, min: number, max = INT_MAX): Option {
+  return (state, index, settings) => {
+    const value = optionalInt(state, index, settings[name]);
     if (value < min || value > max) {
       argumentError(state, 1, `expected integer between ${min} and ${max}`);
     }
-    settings[name] = value;
-  }
-  pushNumber(state, settings[name]);
-}
-
-function choiceOption(
-  state: LuaState,
-  index: number,
-  settings: JsonSettings,
-  name: ChoiceSetting,
-  options: readonly string[] = OFF_ON,
-): void {
-  const value = argument(state, index);
-  if (value.type === LUA_TBOOLEAN) settings[name] = value.value ? 1 : 0;
-  else if (value.type !== LUA_TNIL) {
-    settings[name] = checkOption(state, index, options);
-  }
-  const setting = settings[name];
-  if (setting <= 1) pushBoolean(state, setting === 1);
-  else pushText(state, options[setting]);
-}
-
-/** A setter of up to `max` settings. */
-function setter(
-  max: number,
-  apply: (state: LuaState) => void,
-): LuaFunction {
-  return (state) => {
-    if (argumentCount(state) > max) {
-      argumentError(state, max + 1, "found too many arguments");
-    }
-    setCount(state, max);
-    apply(state);
-    return argumentCount(state) - max;
+    return settings[name] = value;
   };
 }
 
-function integerSetter(
-  settings: JsonSettings,
-  name: IntegerSetting,
-  max: number,
-): LuaFunction {
-  return setter(
-    1,
-    (state) => integerOption(state, 1, settings, name, 1, max),
-  );
+function choice(name: keyof JsonSettings, ...others: string[]): Option {
+  const options = ["off", "on", ...others];
+  return (state, index, settings) => {
+    const { type, value } = argument(state, index);
+    if (type === LUA_TBOOLEAN) settings[name] = value ? 1 : 0;
+    else if (type !== LUA_TNIL) {
+      settings[name] = checkOption(state, index, options);
+    }
+    return settings[name] <= 1 ? settings[name] === 1 : options[settings[name]];
+  };
+}
+
+/** A function that takes an argument for each option, and returns their settings. */
+function setter(settings: JsonSettings, ...options: Option[]): LuaFunction {
+  return (state) => {
+    if (argumentCount(state) > options.length) {
+      argumentError(state, options.length + 1, "found too many arguments");
+    }
+    const values = options.map((take, at) => take(state, at + 1, settings));
+    return results(state, ...values);
+  };
 }
 
 function checkSingle(state: LuaState): void {
@@ -124,62 +88,43 @@ export function jsonSettingsOf(library: Table): JsonSettings {
 }
 
 /** A `cjson` table with settings of its own. */
-function newLibrary(): Table {
+export function newCjson(): Table {
   const settings = new JsonSettings();
   const table = new Table();
   settingsOf.set(table, settings);
-  register(table, {
+  return fill(table, {
     encode: (state) => {
       checkSingle(state);
       const value = untagged(argument(state, 1));
-      pushText(state, encodeJson(state, settings, value, getField));
-      return 1;
+      return result(state, encodeJson(state, settings, value, getField));
     },
     decode: (state) => {
       checkSingle(state);
       const value = decodeJson(state, settings, checkText(state, 1));
-      pushValue(state, tagged(value));
-      return 1;
+      return result(state, value);
     },
-    encode_sparse_array: setter(3, (state) => {
-      choiceOption(state, 1, settings, "sparseConvert");
-      integerOption(state, 2, settings, "sparseRatio", 0, INT_MAX);
-      integerOption(state, 3, settings, "sparseSafe", 0, INT_MAX);
-    }),
-    encode_max_depth: integerSetter(settings, "encodeMaxDepth", INT_MAX),
-    decode_max_depth: integerSetter(settings, "decodeMaxDepth", INT_MAX),
-    encode_number_precision: integerSetter(settings, "numberPrecision", 14),
-    encode_keep_buffer: setter(
-      1,
-      (state) => choiceOption(state, 1, settings, "keepBuffer"),
+    encode_sparse_array: setter(
+      settings,
+      choice("sparseConvert"),
+      integer("sparseRatio", 0),
+      integer("sparseSafe", 0),
     ),
+    encode_max_depth: setter(settings, integer("encodeMaxDepth", 1)),
+    decode_max_depth: setter(settings, integer("decodeMaxDepth", 1)),
+    encode_number_precision: setter(
+      settings,
+      integer("numberPrecision", 1, 14),
+    ),
+    encode_keep_buffer: setter(settings, choice("keepBuffer")),
     encode_invalid_numbers: setter(
-      1,
-      (state) =>
-        choiceOption(state, 1, settings, "encodeInvalidNumbers", [
-          ...OFF_ON,
-          "null",
-        ]),
+      settings,
+      choice("encodeInvalidNumbers", "null"),
     ),
-    decode_invalid_numbers: setter(
-      1,
-      (state) => choiceOption(state, 1, settings, "decodeInvalidNumbers"),
-    ),
-    decode_array_with_array_mt: setter(
-      1,
-      (state) => choiceOption(state, 1, settings, "markArrays"),
-    ),
-    new: (state) => {
-      pushTable(state, newLibrary());
-      return 1;
-    },
+    decode_invalid_numbers: setter(settings, choice("decodeInvalidNumbers")),
+    decode_array_with_array_mt: setter(settings, choice("markArrays")),
+    new: (state) => result(state, newCjson()),
+    null: null,
+    _NAME: "cjson",
+    _VERSION: "2.1.0",
   });
-  table.setNode("null", null);
-  table.setNode("_NAME", "cjson");
-  table.setNode("_VERSION", "2.1.0");
-  return table;
-}
-
-export function openCjson(state: LuaState): void {
-  globalsOf(state).setNode("cjson", newLibrary());
 }

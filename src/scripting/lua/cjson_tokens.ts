@@ -32,7 +32,6 @@ const EXTENDED_NUMBER = /\+|-?(?:0[x\d]|inf|nan)/iy;
 /** The escape of a code point: one UTF-16 unit that is not a surrogate, or a surrogate pair. */
 const CODE_POINT =
   /\\u(?![dD][89a-fA-F])[\da-fA-F]{4}|\\u[dD][89abAB][\da-fA-F]{2}\\u[dD][c-fC-F][\da-fA-F]{2}/y;
-const PLAIN_INTEGER = /-?(?:0|[1-9]\d{0,14})(?![\d.eExX])/y;
 
 /** Bytes that joining one more piece to a string takes, about. */
 const PIECE_BYTES = 32;
@@ -95,13 +94,6 @@ export class Tokens {
   }
 
   #nextNumber(): void {
-    PLAIN_INTEGER.lastIndex = this.position;
-    const plain = PLAIN_INTEGER.exec(this.text);
-    if (plain !== null) {
-      this.position += plain[0].length;
-      this.#set("T_NUMBER", Number(plain[0]));
-      return;
-    }
     for (const pattern of NUMBERS) {
       pattern.lastIndex = this.position;
       const found = pattern.exec(this.text);

@@ -5,27 +5,24 @@ import {
   argumentsOf,
   checkInteger,
   checkText,
+  type Members,
   optionalInteger,
   pushNumber,
-  pushText,
   pushValue,
-  register,
+  result,
   setCount,
 } from "./arguments.ts";
 import { Decoder } from "./cmsgpack_decode.ts";
 import { packValues } from "./cmsgpack_encode.ts";
 import { argumentError, libraryError } from "./errors.ts";
 import { ldo, type LuaState } from "./fengari.ts";
-import { globalsOf } from "./state.ts";
-import { Table } from "./table.ts";
 import { tagged } from "./tags.ts";
 
 function pack(state: LuaState): number {
   if (argumentCount(state) === 0) {
     argumentError(state, 0, "MessagePack pack needs input.");
   }
-  pushText(state, packValues(state, argumentsOf(state)));
-  return 1;
+  return result(state, packValues(state, argumentsOf(state)));
 }
 
 /** All values of a text, as `unpack` gives them. */
@@ -90,19 +87,10 @@ function unpackSome(state: LuaState, limit: number, offset: number): number {
   return count + 1;
 }
 
-export function openCmsgpack(state: LuaState): void {
-  const table = new Table();
-  register(table, {
-    ...{ pack, unpack, unpack_one: unpackOne, unpack_limit: unpackLimit },
-  });
-  const facts = {
-    _NAME: "cmsgpack",
-    _VERSION: "lua-cmsgpack 0.4.0",
-    _COPYRIGHT: "Copyright (C) 2012, Salvatore Sanfilippo",
-    _DESCRIPTION: "MessagePack C implementation for Lua",
-  };
-  for (const [name, text] of Object.entries(facts)) {
-    table.setNode(name, text);
-  }
-  globalsOf(state).setNode("cmsgpack", table);
-}
+export const CMSGPACK: Members = {
+  ...{ pack, unpack, unpack_one: unpackOne, unpack_limit: unpackLimit },
+  _NAME: "cmsgpack",
+  _VERSION: "lua-cmsgpack 0.4.0",
+  _COPYRIGHT: "Copyright (C) 2012, Salvatore Sanfilippo",
+  _DESCRIPTION: "MessagePack C implementation for Lua",
+};

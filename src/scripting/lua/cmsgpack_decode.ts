@@ -56,8 +56,8 @@ export class Decoder {
       text.charCodeAt(at + 2) << 8 | text.charCodeAt(at + 3);
   }
 
-  /** Bytes after the tag, in {@linkcode view}. */
-  #load(size: number): void {
+  /** Reads the bytes after the tag, which are at the start of the view. */
+  #load(size: number): DataView {
     this.#need(size + 1);
     const at = this.position + 1;
     if (size >= 4) {
@@ -69,6 +69,7 @@ export class Decoder {
       }
     }
     this.position += size + 1;
+    return view;
   }
 
   value(): unknown {
@@ -99,76 +100,47 @@ export class Decoder {
       case 0xd9:
       case 0xda:
       case 0xdb: {
-        const size = 1 << (tag - 0xd9);
-        this.#load(size);
-        return this.#string(this.position, this.#length(size));
+        const length = this.#unsigned(1 << (tag - 0xd9));
+        return this.#string(this.position, length);
       }
       case 0xdc:
-      case 0xdd: {
-        const size = tag === 0xdc ? 2 : 4;
-        this.#load(size);
-        return this.#array(this.#length(size));
-      }
+      case 0xdd:
+        return this.#array(this.#unsigned(tag === 0xdc ? 2 : 4));
       case 0xde:
-      case 0xdf: {
-        const size = tag === 0xde ? 2 : 4;
-        this.#load(size);
-        return this.#map(this.#length(size));
-      }
+      case 0xdf:
+        return this.#map(this.#unsigned(tag === 0xde ? 2 : 4));
     }
-    return this.#number(tag);
+    return this.#push(this.#number(tag));
   }
 
-  #length(size: number): number {
+  #unsigned(size: number): number {
+    this.#load(size);
     if (size === 1) return view.getUint8(0);
     return size === 2 ? view.getUint16(0) : view.getUint32(0);
   }
 
-  #number(tag: number): unknown {
-    let value: number;
+  #number(tag: number): number {
     switch (tag) {
       case 0xca:
-        this.#load(4);
-        value = view.getFloat32(0);
-        break;
+        return this.#load(4).getFloat32(0);
       case 0xcb:
-        this.#load(8);
-        value = view.getFloat64(0);
-        break;
+        return this.#load(8).getFloat64(0);
       case 0xcc:
-        this.#load(1);
-        value = view.getUint8(0);
-        break;
       case 0xcd:
-        this.#load(2);
-        value = view.getUint16(0);
-        break;
       case 0xce:
-        this.#load(4);
-        value = view.getUint32(0);
-        break;
+        return this.#unsigned(1 << (tag - 0xcc));
       case 0xd0:
-        this.#load(1);
-        value = view.getInt8(0);
-        break;
+        return this.#load(1).getInt8(0);
       case 0xd1:
-        this.#load(2);
-        value = view.getInt16(0);
-        break;
+        return this.#load(2).getInt16(0);
       case 0xd2:
-        this.#load(4);
-        value = view.getInt32(0);
-        break;
+        return this.#load(4).getInt32(0);
+      // Redis takes unsigned ones for signed, too.
       case 0xcf:
-        // Redis takes unsigned ones for signed, too.
       case 0xd3:
-        this.#load(8);
-        value = view.getInt32(0) * 2 ** 32 + view.getUint32(4);
-        break;
-      default:
-        return libraryError(this.state, "Bad data format in input.");
+        return this.#load(8).getInt32(0) * 2 ** 32 + view.getUint32(4);
     }
-    return this.#push(value);
+    return libraryError(this.state, "Bad data format in input.");
   }
 
   #string(start: number, length: number): unknown {

@@ -105,15 +105,11 @@ function packLong(tag: number, value: number): void {
   packWord(value);
 }
 
-function packCount(
-  count: number,
-  short: number,
-  medium: number,
-  long: number,
-): void {
+/** The head of a list or a map. The tag for a count of 32 bits follows `medium`. */
+function packCount(count: number, short: number, medium: number): void {
   if (count <= 15) writer.put(short | count);
   else if (count <= 0xffff) packTagged(medium, 2, count);
-  else packTagged(long, 4, count);
+  else packTagged(medium + 1, 4, count);
 }
 
 /** Names with their lengths, as they stand before the values of a record. */
@@ -133,7 +129,7 @@ function packRecord(
 ): void {
   const names = order.msgpack ??= packNames(order);
   const { places } = order;
-  packCount(places.length, 0x80, 0xde, 0xdf);
+  packCount(places.length, 0x80, 0xde);
   for (let index = 0; index < places.length; index++) {
     writer.addPhrase(names[index]);
     packValue(state, values[places[index]], depth + 1);
@@ -146,7 +142,7 @@ function packList(
   length: number,
   depth: number,
 ): void {
-  packCount(length, 0x90, 0xdc, 0xdd);
+  packCount(length, 0x90, 0xdc);
   for (let index = 0; index < length; index++) {
     packValue(state, items[index], depth + 1);
   }
@@ -173,13 +169,13 @@ function packTable(state: LuaState, table: Table, depth: number): void {
     else if (index > max) max = index;
   }
   if (isArray && max === count) {
-    packCount(count, 0x90, 0xdc, 0xdd);
+    packCount(count, 0x90, 0xdc);
     for (let index = 1; index <= count; index++) {
       packValue(state, table.getNumber(index), depth + 1);
     }
     return;
   }
-  packCount(count, 0x80, 0xde, 0xdf);
+  packCount(count, 0x80, 0xde);
   for (let key: unknown = undefined; table.next(key);) {
     ({ key } = entry);
     const { value } = entry;

@@ -2,17 +2,10 @@
 
 import type { ConstantExpression, FunctionTree, Variable } from "./ast.ts";
 import { chunkId } from "./chunk_id.ts";
-import {
-  LUA_TBOOLEAN,
-  LUA_TNIL,
-  LUA_TNUMBER,
-  LUA_TSTRING,
-  TaggedValue,
-  type TValue,
-} from "./fengari.ts";
+import type { TValue } from "./fengari.ts";
 import { SyntaxProblem } from "./lexer.ts";
-import { WORDS } from "./opcodes.ts";
-import { type OperandName, Proto } from "./proto.ts";
+import { type OperandName, Proto, WORDS } from "./proto.ts";
+import { tagged } from "./tags.ts";
 
 const REGISTERS_MAX = 250;
 
@@ -27,13 +20,11 @@ export class CodeBuffer {
   readonly #lines: number[] = [];
   readonly #constants: TValue[] = [];
   readonly #constantIndexes = new Map<unknown, number>();
-  readonly #captured: Set<number> = new Set();
   readonly #bound: Variable[] = [];
   readonly #proto = new Proto();
 
-  constructor(chunkName: string, lineDefined: number) {
+  constructor(chunkName: string) {
     this.#proto.chunkName = chunkName;
-    this.#proto.lineDefined = lineDefined;
   }
 
   /** Adds an instruction and gives its index, for {@linkcode land}. */
@@ -53,7 +44,7 @@ export class CodeBuffer {
     for (const label of labels) this.#words[label * WORDS + 3] = this.here();
   }
 
-  /** Names the value in an operand (1 to 3) of the last instruction. */
+  /** Names the value in an operand (1 to 3) of the last instruction, or with 0 its callee. */
   name(operand: number, name: OperandName | undefined): void {
     if (name === undefined) return;
     const index = this.#lines.length - 1;
@@ -64,7 +55,7 @@ export class CodeBuffer {
   nameItems(index: number, names: readonly (OperandName | undefined)[]): void {
     names.forEach((name, item) => {
       if (name === undefined) return;
-      this.#proto.operandNames.set(-(index * REGISTERS_MAX + item) - 1, name);
+      this.#proto.operandNames.set(itemNameKey(index, item), name);
     });
   }
 
@@ -98,37 +89,18 @@ export class CodeBuffer {
     this.#bound.push(variable);
   }
 
-  string(value: string): number {
-    return this.#constant(value, LUA_TSTRING, value);
-  }
-
   constant(expression: ConstantExpression): number {
-    switch (expression.kind) {
-      case "nil":
-        return this.#constant(undefined, LUA_TNIL, null);
-      case "true":
-      case "false": {
-        const value = expression.kind === "true";
-        return this.#constant(value, LUA_TBOOLEAN, value);
-      }
-      case "number":
-        // As in PUC Lua, 0 and -0 are one constant.
-        return this.#constant(
-          expression.value,
-          LUA_TNUMBER,
-          expression.value,
-        );
-      case "string":
-        return this.string(expression.value);
-    }
+    if ("value" in expression) return this.indexOf(expression.value);
+    const { kind } = expression;
+    return this.indexOf(kind === "nil" ? undefined : kind === "true");
   }
 
-  #constant(key: unknown, type: number, value: unknown): number {
-    const known = this.#constantIndexes.get(key);
-    if (known !== undefined) return known;
-    const index = this.#constants.push(new TaggedValue(type, value)) - 1;
-    this.#constantIndexes.set(key, index);
-    return index;
+  /** The constant with a value. As in PUC Lua, 0 and -0 are one. */
+  indexOf(value: unknown): number {
+    return this.#constantIndexes.getOrInsertComputed(
+      value,
+      () => this.#constants.push(tagged(value)) - 1,
+    );
   }
 
   proto(proto: Proto): number {
@@ -142,10 +114,10 @@ export class CodeBuffer {
     proto.code = Int32Array.from(this.#words);
     proto.lines = Int32Array.from(this.#lines);
     proto.k = this.#constants;
-    for (const variable of this.#bound) {
-      if (variable.isCaptured) this.#captured.add(variable.register);
-    }
-    proto.captured = Int32Array.from(this.#captured);
+    const captured = this.#bound.filter(({ isCaptured }) => isCaptured);
+    proto.captured = Int32Array.from(
+      new Set(captured.map(({ register }) => register)),
+    );
     return proto;
   }
 }

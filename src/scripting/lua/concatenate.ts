@@ -6,8 +6,7 @@ import { type LuaState, type TValue } from "./fengari.ts";
 import { fillSlots } from "./frames.ts";
 import { concatenatePair } from "./metamethods.ts";
 import { numberToText } from "./number_text.ts";
-import { WORDS } from "./opcodes.ts";
-import type { LuaClosure, OperandName } from "./proto.ts";
+import { type LuaClosure, type OperandName, WORDS } from "./proto.ts";
 
 /** Type tags; as an enumeration of this file they are plain numbers. */
 const enum Type {

@@ -3,30 +3,32 @@
 import {
   argument,
   argumentCount,
-  push,
+  bound,
+  boundValue,
+  type Members,
   pushBoolean,
-  pushNil,
-  pushText,
   pushValue,
-  register,
+  result,
 } from "./arguments.ts";
-import { argumentError, passOnKill, runError, where } from "./errors.ts";
 import {
-  type CallInfo,
-  CClosure,
+  argumentError,
+  passOnKill,
+  pushText,
+  runError,
+  where,
+} from "./errors.ts";
+import {
   CIST_LUA,
   lapi,
   ldo,
   LUA_OK,
-  LUA_TCCL,
   LUA_TFUNCTION,
   LUA_TSTRING,
   LUA_TTHREAD,
   LUA_YIELD,
   type LuaState,
 } from "./fengari.ts";
-import { globalsOf, newThread } from "./state.ts";
-import { Table } from "./table.ts";
+import { newThread } from "./state.ts";
 
 type Status = "running" | "suspended" | "normal" | "dead";
 
@@ -92,6 +94,16 @@ function mustGiveWay(state: LuaState, thread: LuaState): boolean {
   return thread.status === LUA_YIELD && state.l_G.control.isInterrupted;
 }
 
+/** Gives way. Afterwards the coroutine goes on, and `finish` gets its results. */
+function giveWay(
+  state: LuaState,
+  thread: LuaState,
+  finish: typeof finishResume,
+): number {
+  const goOn = () => finish(state, thread, step(state, thread, 0));
+  return ldo.lua_yieldk(state, 0, null, goOn);
+}
+
 function resume(state: LuaState): number {
   const thread = checkThread(state);
   const count = run(state, thread, argumentCount(state) - 1);
@@ -104,7 +116,7 @@ function finishResume(
   count: number,
 ): number {
   if (count >= 0 && mustGiveWay(state, thread)) {
-    return ldo.lua_yieldk(state, 0, thread, continueResume);
+    return giveWay(state, thread, finishResume);
   }
   const first = count < 0 ? state.top - 1 : state.top - count;
   pushBoolean(state, count >= 0);
@@ -112,35 +124,15 @@ function finishResume(
   return count < 0 ? 2 : count + 1;
 }
 
-function continueResume(
-  state: LuaState,
-  _status: number,
-  context: unknown,
-): number {
-  const thread = context as LuaState;
-  return finishResume(state, thread, step(state, thread, 0));
-}
-
 function wrap(state: LuaState): number {
   create(state);
   const thread = state.stack[--state.top].value;
-  const closure = new CClosure(state, callWrapped, 1);
-  closure.upvalue[0].type = LUA_TTHREAD;
-  closure.upvalue[0].value = thread;
-  push(state, LUA_TCCL, closure);
-  return 1;
+  return result(state, bound(state, callWrapped, thread));
 }
 
 function callWrapped(state: LuaState): number {
-  const { upvalue } = state.ci.func.value as {
-    upvalue: { value: LuaState }[];
-  };
-  const thread = upvalue[0].value;
-  return finishWrapped(
-    state,
-    thread,
-    run(state, thread, argumentCount(state)),
-  );
+  const thread = boundValue<LuaState>(state);
+  return finishWrapped(state, thread, run(state, thread, argumentCount(state)));
 }
 
 function finishWrapped(
@@ -150,7 +142,7 @@ function finishWrapped(
 ): number {
   if (count >= 0) {
     return mustGiveWay(state, thread)
-      ? ldo.lua_yieldk(state, 0, thread, continueWrapped)
+      ? giveWay(state, thread, finishWrapped)
       : count;
   }
   const problem = state.stack[state.top - 1];
@@ -158,15 +150,6 @@ function finishWrapped(
     problem.value = where(state, 1) + (problem.value as string);
   }
   return lapi.lua_error(state);
-}
-
-function continueWrapped(
-  state: LuaState,
-  _status: number,
-  context: unknown,
-): number {
-  const thread = context as LuaState;
-  return finishWrapped(state, thread, step(state, thread, 0));
 }
 
 function yield_(state: LuaState): number {
@@ -179,8 +162,7 @@ function yield_(state: LuaState): number {
 /** In Lua 5.1 only functions written in Lua, not called by a metamethod, can be left. */
 function isYieldable(state: LuaState): boolean {
   if (state.nny > 0) return false;
-  let ci: CallInfo = state.ci.previous;
-  for (; ci !== state.base_ci; ci = ci.previous) {
+  for (let ci = state.ci.previous; ci !== state.base_ci; ci = ci.previous) {
     const isCalledByLua = ci.isPlainCall || ci.previous === state.base_ci;
     if (!(ci.callstatus & CIST_LUA) || !isCalledByLua) return false;
   }
@@ -188,19 +170,19 @@ function isYieldable(state: LuaState): boolean {
 }
 
 function status(state: LuaState): number {
-  pushText(state, statusOf(state, checkThread(state)));
-  return 1;
+  return result(state, statusOf(state, checkThread(state)));
 }
 
 function running(state: LuaState): number {
   // The thread that runs the script is no coroutine to it.
-  if (state.resumer === null) pushNil(state);
-  else push(state, LUA_TTHREAD, state);
-  return 1;
+  return result(state, state.resumer === null ? undefined : state);
 }
 
-export function openCoroutine(state: LuaState): void {
-  const table = new Table();
-  register(table, { create, resume, running, status, wrap, yield: yield_ });
-  globalsOf(state).setNode("coroutine", table);
-}
+export const COROUTINE: Members = {
+  create,
+  resume,
+  running,
+  status,
+  wrap,
+  yield: yield_,
+};

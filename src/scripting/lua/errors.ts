@@ -14,8 +14,12 @@ import {
   type TValue,
 } from "./fengari.ts";
 import { latin1FromBytes } from "./latin1.ts";
-import { Op, WORDS } from "./opcodes.ts";
-import type { LuaClosure, OperandName, Proto } from "./proto.ts";
+import {
+  type LuaClosure,
+  type OperandName,
+  type Proto,
+  WORDS,
+} from "./proto.ts";
 
 const SOURCE_NAME_BYTES_MAX = 60;
 const TYPE_NAMES = [
@@ -35,9 +39,7 @@ export function pushText(state: LuaState, text: string): void {
 
 /** Raises an error with the current place before the message. */
 export function runError(state: LuaState, message: string): never {
-  const { ci } = state;
-  const where = ci.callstatus & CIST_LUA ? whereIn(ci) : "";
-  pushText(state, where + message);
+  pushText(state, where(state, 0) + message);
   return ldebug.luaG_errormsg(state);
 }
 
@@ -58,27 +60,22 @@ function currentLine(ci: CallInfo, instructionsBack = 1): number {
 }
 
 /**
- * The function at a level of the call stack: 0 is the running one, 1 the one
- * that called it. Tail calls count, but leave nothing to be found.
+ * The function at a level of the call stack, if it is written in Lua: 0 is the running
+ * one, 1 the one that called it. Tail calls count, but leave nothing to be found.
  */
-export function frameAt(
-  state: LuaState,
-  level: number,
-): CallInfo | "tail call" | undefined {
+function luaFrameAt(state: LuaState, level: number): CallInfo | undefined {
   let { ci } = state;
   for (; level > 0 && ci !== state.base_ci; ci = ci.previous) {
     level--;
     if (ci.callstatus & CIST_LUA) level -= ci.tailCalls;
   }
-  if (level === 0 && ci !== state.base_ci) return ci;
-  return level < 0 ? "tail call" : undefined;
+  return level === 0 && ci.callstatus & CIST_LUA ? ci : undefined;
 }
 
 /** `user_script:3: ` of the function at a level, or nothing. */
 export function where(state: LuaState, level: number): string {
-  const ci = frameAt(state, level);
-  if (ci === undefined || ci === "tail call") return "";
-  return ci.callstatus & CIST_LUA ? whereIn(ci) : "";
+  const ci = luaFrameAt(state, level);
+  return ci === undefined ? "" : whereIn(ci);
 }
 
 /** The chunk and line of the function at a level, if it is written in Lua. */
@@ -86,10 +83,8 @@ export function sourceAt(
   state: LuaState,
   level: number,
 ): { chunkName: string; line: number } | undefined {
-  const ci = frameAt(state, level);
-  if (ci === undefined || ci === "tail call") return undefined;
-  if (!(ci.callstatus & CIST_LUA)) return undefined;
-  return { chunkName: protoOf(ci).chunkName, line: currentLine(ci) };
+  const ci = luaFrameAt(state, level);
+  return ci && { chunkName: protoOf(ci).chunkName, line: currentLine(ci) };
 }
 
 /** Raises an error from a library function, with the place of its caller. */
@@ -136,15 +131,7 @@ export function argumentTypeError(
 function calledName(state: LuaState): OperandName | undefined {
   const caller = state.ci.previous;
   if (caller === null || !(caller.callstatus & CIST_LUA)) return undefined;
-  const proto = protoOf(caller);
-  const at = caller.l_savedpc - WORDS;
-  switch (proto.code[at]) {
-    case Op.Call:
-    case Op.TailCall:
-    case Op.ForCall:
-      return proto.operandNames.get(at + 1);
-  }
-  return undefined;
+  return protoOf(caller).operandNames.get(caller.l_savedpc - WORDS);
 }
 
 /** The name of an operand of the instruction that is being run. */
@@ -206,15 +193,11 @@ export function passOnKill(state: LuaState): void {
   if (state.l_G.control.isKilled) ldo.luaD_throw(state, LUA_ERRRUN);
 }
 
-// fengari's own messages, where Lua 5.1's differ.
-const MESSAGES: Readonly<Record<string, string>> = {
-  "JS stack overflow": "C stack overflow",
-};
-
 Object.assign(ldebug, {
   luaG_runerror: (state: LuaState, message: Uint8Array) => {
     const text = latin1FromBytes(message);
-    return runError(state, MESSAGES[text] ?? text);
+    // The one message of fengari's that Lua 5.1 words differently.
+    return runError(state, text.replace("JS stack", "C stack"));
   },
   luaG_typeerror: (state: LuaState, value: TValue, action: Uint8Array) =>
     typeError(state, value, latin1FromBytes(action), undefined),

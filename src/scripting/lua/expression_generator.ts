@@ -1,14 +1,23 @@
 /** From expressions to code. */
 
-import type { ArithmeticOperator, CallExpression, Expression } from "./ast.ts";
+import {
+  type ArithmeticOperator,
+  type CallExpression,
+  type ConstantExpression,
+  type Expression,
+  type ExpressionOf,
+  isMultiple,
+} from "./ast.ts";
 import type { CodeBuffer, Labels } from "./code_buffer.ts";
-import { Op } from "./opcodes.ts";
+import { truthOf } from "./operators.ts";
 import type { OperandName } from "./proto.ts";
+import { Op } from "./vm.ts";
 
 const ARITHMETIC: Readonly<Record<ArithmeticOperator, number>> = {
   ...{ "+": Op.Add, "-": Op.Sub, "*": Op.Mul, "/": Op.Div, "%": Op.Mod },
   "^": Op.Pow,
 };
+const UNARY = { "not": Op.Not, "-": Op.Minus, "#": Op.Length };
 /** Values of a table constructor stored by one instruction. */
 const LIST_BATCH = 50;
 
@@ -71,15 +80,9 @@ export class ExpressionGenerator {
 
   /** The same, or a constant. */
   protected toOperand(expression: Expression): number {
-    switch (expression.kind) {
-      case "nil":
-      case "true":
-      case "false":
-      case "number":
-      case "string":
-        return ~this.code.constant(expression);
-    }
-    return this.toAny(expression);
+    return truthOf(expression) === undefined
+      ? this.toAny(expression)
+      : ~this.code.constant(expression as ConstantExpression);
   }
 
   /** `isFree`: the register is no variable's, so it may hold something else in between. */
@@ -89,20 +92,17 @@ export class ExpressionGenerator {
     isFree = false,
   ): void {
     const code = this.code;
+    const { free } = code;
     const { line } = expression;
     switch (expression.kind) {
       case "nil":
         code.emit(Op.LoadNil, target, target, 0, line);
         break;
       case "true":
+        code.emit(Op.LoadBool, target, 1, 0, line);
+        break;
       case "false":
-        code.emit(
-          Op.LoadBool,
-          target,
-          expression.kind === "true" ? 1 : 0,
-          0,
-          line,
-        );
+        code.emit(Op.LoadBool, target, 0, 0, line);
         break;
       case "number":
       case "string":
@@ -123,39 +123,17 @@ export class ExpressionGenerator {
         code.emit(Op.GetUpvalue, target, expression.index, 0, line);
         break;
       case "global":
-        code.emit(Op.GetGlobal, target, code.string(expression.name), 0, line);
+        code.emit(Op.GetGlobal, target, code.indexOf(expression.name), 0, line);
         break;
       case "paren":
         this.toRegister(expression.inner, target, isFree);
         break;
-      default:
-        this.#compute(expression, target, isFree);
-    }
-  }
-
-  #compute(
-    expression: Extract<
-      Expression,
-      {
-        kind:
-          | ("index" | "call" | "and" | "or" | "unary" | "arithmetic")
-          | ("comparison" | "concat" | "table");
-      }
-    >,
-    target: number,
-    isFree: boolean,
-  ): void {
-    const code = this.code;
-    const { free } = code;
-    switch (expression.kind) {
       case "index":
         this.#index(expression, target, isFree);
         break;
       case "call":
         this.call(expression, 1);
-        if (free !== target) {
-          code.emit(Op.Move, target, free, 0, expression.line);
-        }
+        if (free !== target) code.emit(Op.Move, target, free, 0, line);
         break;
       case "and":
       case "or":
@@ -171,7 +149,7 @@ export class ExpressionGenerator {
         const left = this.#operandIn(expression.left, target, isFree);
         const right = this.toOperand(expression.right);
         const op = ARITHMETIC[expression.operator];
-        code.emit(op, target, left, right, expression.line);
+        code.emit(op, target, left, right, line);
         code.name(2, nameOf(expression.left));
         code.name(3, nameOf(expression.right));
         break;
@@ -186,7 +164,7 @@ export class ExpressionGenerator {
   }
 
   #index(
-    expression: Extract<Expression, { kind: "index" }>,
+    expression: ExpressionOf<"index">,
     target: number,
     isFree: boolean,
   ): void {
@@ -204,10 +182,7 @@ export class ExpressionGenerator {
     code.name(2, nameOf(expression.object));
   }
 
-  #choice(
-    expression: Extract<Expression, { kind: "and" | "or" }>,
-    target: number,
-  ): void {
+  #choice(expression: ExpressionOf<"and" | "or">, target: number): void {
     const code = this.code;
     const { left, right, kind, line } = expression;
     this.toRegister(left, target);
@@ -222,7 +197,7 @@ export class ExpressionGenerator {
     const code = this.code;
     const { line } = expression;
     const whenFalse: Labels = [];
-    this.jumpUnless(expression, whenFalse);
+    this.jump(expression, false, whenFalse);
     code.emit(Op.LoadBool, target, 1, 0, line);
     const end = code.emit(Op.Jump, 0, 0, 0, line);
     code.land(whenFalse);
@@ -230,43 +205,23 @@ export class ExpressionGenerator {
     code.land([end]);
   }
 
-  #unary(
-    expression: Extract<Expression, { kind: "unary" }>,
-    target: number,
-  ): void {
+  #unary(expression: ExpressionOf<"unary">, target: number): void {
     const code = this.code;
     const { operator, operand, line } = expression;
-    const op = operator === "not"
-      ? Op.Not
-      : operator === "-"
-      ? Op.Minus
-      : Op.Length;
-    code.emit(op, target, this.toAny(operand), 0, line);
+    code.emit(UNARY[operator], target, this.toAny(operand), 0, line);
     code.name(2, nameOf(operand));
   }
 
-  #concat(
-    expression: Extract<Expression, { kind: "concat" }>,
-    target: number,
-  ): void {
+  #concat(expression: ExpressionOf<"concat">, target: number): void {
     const code = this.code;
     const first = code.free;
     const { items, line } = expression;
     for (const item of items) this.toNext(item);
-    const index = code.emit(
-      Op.Concat,
-      target,
-      first,
-      first + items.length - 1,
-      line,
-    );
+    const index = code.emit(Op.Concat, target, first, code.free - 1, line);
     code.nameItems(index, items.map(nameOf));
   }
 
-  #table(
-    expression: Extract<Expression, { kind: "table" }>,
-    target: number,
-  ): void {
+  #table(expression: ExpressionOf<"table">, target: number): void {
     const code = this.code;
     const { fields, line } = expression;
     const isWorking = target === code.free - 1;
@@ -275,13 +230,8 @@ export class ExpressionGenerator {
     const last = fields.at(-1);
     const isOpen = last !== undefined && last.key === undefined &&
       isMultiple(last.value);
-    code.emit(
-      Op.NewTable,
-      table,
-      isOpen ? listed - 1 : listed,
-      fields.length - listed,
-      line,
-    );
+    const listSize = isOpen ? listed - 1 : listed;
+    code.emit(Op.NewTable, table, listSize, fields.length - listed, line);
     let stored = 0;
     let pending = 0;
     for (const field of fields) {
@@ -305,14 +255,9 @@ export class ExpressionGenerator {
       const { free } = code;
       const key = this.toOperand(field.key);
       const value = this.toOperand(field.value);
-      const isField = field.key.kind === "string";
-      code.emit(
-        isField ? Op.SetField : Op.SetTable,
-        table,
-        isField ? ~key : key,
-        value,
-        field.line,
-      );
+      if (field.key.kind === "string") {
+        code.emit(Op.SetField, table, ~key, value, field.line);
+      } else code.emit(Op.SetTable, table, key, value, field.line);
       code.release(free);
     }
     if (pending > 0) {
@@ -321,10 +266,7 @@ export class ExpressionGenerator {
     if (!isWorking) code.emit(Op.Move, target, table, 0, line);
   }
 
-  #closure(
-    expression: Extract<Expression, { kind: "function" }>,
-    target: number,
-  ): void {
+  #closure(expression: ExpressionOf<"function">, target: number): void {
     const { proto, upvalues, line } = expression;
     proto.upvalueSources = Int32Array.from(
       upvalues,
@@ -351,7 +293,7 @@ export class ExpressionGenerator {
         ? call.callee.variable.register
         : (this.toRegister(call.callee, base), base);
       code.allocate();
-      const key = code.string(call.method);
+      const key = code.indexOf(call.method);
       code.emit(Op.Self, base, object, key, call.methodLine);
       code.name(2, nameOf(call.callee));
       implicit = 1;
@@ -360,53 +302,39 @@ export class ExpressionGenerator {
     const isOpen = this.list(call.arguments);
     const count = isOpen ? 0 : call.arguments.length + implicit + 1;
     code.emit(op, base, count, resultCount + 1, call.line);
-    code.name(1, name);
+    code.name(0, name);
     code.release(base);
   }
 
   // Conditions.
 
-  protected jumpUnless(condition: Expression, labels: Labels): void {
-    this.#jump(condition, false, labels);
-  }
-
-  protected jumpIf(condition: Expression, labels: Labels): void {
-    this.#jump(condition, true, labels);
-  }
-
   /** Jumps when the condition is as `when` says. */
-  #jump(condition: Expression, when: boolean, labels: Labels): void {
+  protected jump(condition: Expression, when: boolean, labels: Labels): void {
     const code = this.code;
     const { line } = condition;
+    const truth = truthOf(condition);
+    if (truth === when) labels.push(code.emit(Op.Jump, 0, 0, 0, line));
+    if (truth !== undefined) return;
     switch (condition.kind) {
       case "paren":
-        return this.#jump(condition.inner, when, labels);
-      case "nil":
-      case "false":
-        if (!when) labels.push(code.emit(Op.Jump, 0, 0, 0, line));
-        return;
-      case "true":
-      case "number":
-      case "string":
-        if (when) labels.push(code.emit(Op.Jump, 0, 0, 0, line));
-        return;
+        return this.jump(condition.inner, when, labels);
       case "and":
       case "or": {
         const isShort = (condition.kind === "or") === when;
         if (isShort) {
-          this.#jump(condition.left, when, labels);
-          this.#jump(condition.right, when, labels);
+          this.jump(condition.left, when, labels);
+          this.jump(condition.right, when, labels);
         } else {
           const past: Labels = [];
-          this.#jump(condition.left, !when, past);
-          this.#jump(condition.right, when, labels);
+          this.jump(condition.left, !when, past);
+          this.jump(condition.right, when, labels);
           code.land(past);
         }
         return;
       }
       case "unary":
         if (condition.operator === "not") {
-          return this.#jump(condition.operand, !when, labels);
+          return this.jump(condition.operand, !when, labels);
         }
         break;
       case "comparison":
@@ -420,7 +348,7 @@ export class ExpressionGenerator {
   }
 
   #compare(
-    condition: Extract<Expression, { kind: "comparison" }>,
+    condition: ExpressionOf<"comparison">,
     when: boolean,
     labels: Labels,
   ): void {
@@ -439,11 +367,6 @@ export class ExpressionGenerator {
     labels.push(code.emit(op, left, right, 0, condition.line));
     code.release(free);
   }
-}
-
-/** Whether an expression can give several values. */
-export function isMultiple(expression: Expression): boolean {
-  return expression.kind === "call" || expression.kind === "vararg";
 }
 
 /** Whether its code writes its target only at its end, so that it may be a variable it reads. */

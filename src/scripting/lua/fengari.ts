@@ -23,7 +23,7 @@ export const LUA_TLIGHTUSERDATA = 2;
 export const LUA_TNUMBER = 3;
 export const LUA_TSTRING = 4;
 export const LUA_TTABLE = 5;
-/** A function written in Lua; `lua_type` says so of all functions. */
+/** A function written in Lua. */
 export const LUA_TFUNCTION = 6;
 export const LUA_TUSERDATA = 7;
 export const LUA_TTHREAD = 8;
@@ -176,7 +176,6 @@ interface Lapi {
   lua_pop(state: LuaState, count: number): void;
   lua_checkstack(state: LuaState, count: number): boolean;
   lua_newuserdata(state: LuaState, size: number): unknown;
-  lua_type(state: LuaState, index: number): number;
   lua_gettable(state: LuaState, index: number): number;
   lua_getmetatable(state: LuaState, index: number): boolean;
   lua_setmetatable(state: LuaState, index: number): void;

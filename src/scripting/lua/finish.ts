@@ -5,9 +5,8 @@ import { isFalse } from "./errors.ts";
 import { CIST_LEQ, type LuaState, lvm } from "./fengari.ts";
 import { fillSlots } from "./frames.ts";
 import { getTable } from "./metamethods.ts";
-import { Op, WORDS } from "./opcodes.ts";
-import type { LuaClosure } from "./proto.ts";
-import { execute } from "./vm.ts";
+import { type LuaClosure, WORDS } from "./proto.ts";
+import { execute, Op } from "./vm.ts";
 
 /** The result of what yielded is on top of the stack. */
 function finishInstruction(state: LuaState): void {

@@ -1,22 +1,23 @@
 /** From the syntax tree of a function to code. */
 
-import type {
-  Block,
-  Expression,
-  FunctionTree,
-  Statement,
-  Target,
-  Variable,
+import {
+  type Block,
+  type Expression,
+  type FunctionTree,
+  isMultiple,
+  type Statement,
+  type StatementOf,
+  type Target,
+  type Variable,
 } from "./ast.ts";
 import { CodeBuffer, type Labels } from "./code_buffer.ts";
 import {
   ExpressionGenerator,
   isAtomic,
-  isMultiple,
   nameOf,
 } from "./expression_generator.ts";
-import { Op } from "./opcodes.ts";
 import type { Proto } from "./proto.ts";
+import { Op } from "./vm.ts";
 
 /** Compiles a function. Throws a `SyntaxProblem`. */
 export function generate(tree: FunctionTree): Proto {
@@ -35,7 +36,7 @@ class Generator extends ExpressionGenerator {
   readonly #scopes: Scope[] = [];
 
   constructor(readonly tree: FunctionTree) {
-    super(new CodeBuffer(tree.chunkName, tree.lineDefined));
+    super(new CodeBuffer(tree.chunkName));
   }
 
   run(): Proto {
@@ -52,31 +53,25 @@ class Generator extends ExpressionGenerator {
         code.emit(Op.LoadNil, register, register, 0, tree.lineDefined);
       } else code.emit(Op.ArgTable, register, 0, 0, tree.lineDefined);
     }
-    this.#statements(tree.body, undefined);
+    this.#statements(tree.body);
     code.emit(Op.Return, 0, 1, 0, tree.lastLine);
     return code.finish(tree);
   }
 
   // Statements.
 
-  /** A block with variables of its own; they go when it ends. */
-  #block(block: Block, breaks?: Labels): void {
-    const first = this.code.free;
-    this.#scopes.push({
-      firstRegister: first,
-      breaks,
-      variables: block.variables,
-    });
-    this.#statements(block, first);
+  /** A block whose variables, from register `first` on, go when it ends. */
+  #block(block: Block, breaks?: Labels, first = this.code.free): void {
+    const { variables, endLine } = block;
+    this.#scopes.push({ firstRegister: first, breaks, variables });
+    this.#statements(block);
+    this.#closeVariables(variables, first, endLine);
+    this.code.release(first);
     this.#scopes.pop();
   }
 
-  #statements(block: Block, first: number | undefined): void {
-    for (const statement of block.statements) this.#statement(statement);
-    if (first !== undefined) {
-      this.#closeVariables(block.variables, first, block.endLine);
-      this.code.release(first);
-    }
+  #statements({ statements }: Block): void {
+    for (const statement of statements) this.#statement(statement);
   }
 
   /** Gives variables that functions have captured new slots. */
@@ -93,54 +88,36 @@ class Generator extends ExpressionGenerator {
     const code = this.code;
     switch (statement.kind) {
       case "local":
-        this.#local(statement.variables, statement.values, statement.line);
-        break;
+        return this.#local(statement);
       case "assign":
-        this.#assign(statement);
-        break;
+        return this.#assign(statement);
       case "localFunction": {
         const register = code.allocate();
         code.bind(statement.variable, register);
-        this.toRegister(statement.value, register);
-        break;
+        return this.toRegister(statement.value, register);
       }
-      case "call": {
-        const { free } = code;
-        this.call(statement.call, 0);
-        code.release(free);
-        break;
-      }
+      case "call":
+        return this.call(statement.call, 0);
       case "do":
-        this.#block(statement.body);
-        break;
+        return this.#block(statement.body);
       case "while":
-        this.#while(statement.condition, statement.body, statement.line);
-        break;
+        return this.#while(statement.condition, statement.body, statement.line);
       case "repeat":
-        this.#repeat(statement.condition, statement.body);
-        break;
+        return this.#repeat(statement.condition, statement.body);
       case "if":
-        this.#if(statement);
-        break;
+        return this.#if(statement);
       case "numericFor":
-        this.#numericFor(statement);
-        break;
+        return this.#numericFor(statement);
       case "genericFor":
-        this.#genericFor(statement);
-        break;
+        return this.#genericFor(statement);
       case "return":
-        this.#return(statement.values, statement.line);
-        break;
+        return this.#return(statement.values, statement.line);
       case "break":
-        this.#break(statement.line);
+        return this.#break(statement.line);
     }
   }
 
-  #local(
-    variables: readonly Variable[],
-    values: readonly Expression[],
-    line: number,
-  ): void {
+  #local({ variables, values, line }: StatementOf<"local">): void {
     const first = this.code.free;
     this.#values(values, variables.length, line);
     variables.forEach((variable, index) =>
@@ -172,7 +149,7 @@ class Generator extends ExpressionGenerator {
     }
   }
 
-  #assign(statement: Extract<Statement, { kind: "assign" }>): void {
+  #assign(statement: StatementOf<"assign">): void {
     const { targets, values, line } = statement;
     const code = this.code;
     const { free } = code;
@@ -229,7 +206,7 @@ class Generator extends ExpressionGenerator {
         code.emit(Op.SetUpvalue, value, target.index, 0, line);
         return;
       case "global":
-        code.emit(Op.SetGlobal, value, code.string(target.name), 0, line);
+        code.emit(Op.SetGlobal, value, code.indexOf(target.name), 0, line);
         return;
       case "index": {
         const op = target.key.kind === "string" ? Op.SetField : Op.SetTable;
@@ -244,7 +221,7 @@ class Generator extends ExpressionGenerator {
     const code = this.code;
     const start = code.here();
     const exits: Labels = [];
-    this.jumpUnless(condition, exits);
+    this.jump(condition, false, exits);
     const breaks: Labels = [];
     this.#block(body, breaks);
     code.emit(Op.Loop, 0, 0, start, line);
@@ -259,9 +236,9 @@ class Generator extends ExpressionGenerator {
     const first = code.free;
     const { variables } = body;
     this.#scopes.push({ firstRegister: first, breaks, variables });
-    this.#statements(body, undefined);
+    this.#statements(body);
     const exits: Labels = [];
-    this.jumpIf(condition, exits);
+    this.jump(condition, true, exits);
     this.#closeVariables(variables, first, condition.line);
     code.emit(Op.Loop, 0, 0, start, condition.line);
     code.land(exits);
@@ -271,12 +248,12 @@ class Generator extends ExpressionGenerator {
     code.land(breaks);
   }
 
-  #if(statement: Extract<Statement, { kind: "if" }>): void {
+  #if(statement: StatementOf<"if">): void {
     const code = this.code;
     const ends: Labels = [];
     statement.clauses.forEach(({ condition, body }, index) => {
       const next: Labels = [];
-      this.jumpUnless(condition, next);
+      this.jump(condition, false, next);
       this.#block(body);
       const isLast = index === statement.clauses.length - 1 &&
         statement.otherwise === undefined;
@@ -287,7 +264,7 @@ class Generator extends ExpressionGenerator {
     code.land(ends);
   }
 
-  #numericFor(statement: Extract<Statement, { kind: "numericFor" }>): void {
+  #numericFor(statement: StatementOf<"numericFor">): void {
     const code = this.code;
     const { start, limit, step, body, line } = statement;
     const base = code.free;
@@ -299,20 +276,14 @@ class Generator extends ExpressionGenerator {
     const variable = code.allocate();
     code.bind(statement.variable, variable);
     const breaks: Labels = [];
-    this.#scopes.push({
-      firstRegister: variable,
-      breaks,
-      variables: body.variables,
-    });
-    this.#statements(body, variable);
-    this.#scopes.pop();
+    this.#block(body, breaks, variable);
     code.land([prepare]);
     code.emit(Op.ForLoop, base, 0, inside, line);
     code.land(breaks);
     code.release(base);
   }
 
-  #genericFor(statement: Extract<Statement, { kind: "genericFor" }>): void {
+  #genericFor(statement: StatementOf<"genericFor">): void {
     const code = this.code;
     const { variables, values, body, line } = statement;
     const base = code.free;
@@ -324,16 +295,10 @@ class Generator extends ExpressionGenerator {
     // Room for the function and its two arguments.
     code.reserve(base + 6);
     const breaks: Labels = [];
-    this.#scopes.push({
-      firstRegister: base + 3,
-      breaks,
-      variables: body.variables,
-    });
-    this.#statements(body, base + 3);
-    this.#scopes.pop();
+    this.#block(body, breaks, base + 3);
     code.land([prepare]);
     code.emit(Op.ForCall, base, 0, variables.length, line);
-    code.name(1, ["local", "(for generator)"]);
+    code.name(0, ["local", "(for generator)"]);
     code.emit(Op.ForTest, base, 0, inside, line);
     code.land(breaks);
     code.release(base);

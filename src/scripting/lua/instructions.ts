@@ -39,7 +39,7 @@ export function globalsOf(closure: LuaClosure): TValue {
 /** Puts the function that stands for calling the value in a slot below it. */
 export function insertCallable(state: LuaState, slot: number): void {
   const { stack } = state;
-  const method = callMetamethod(state, stack[slot], operandName(state, 1));
+  const method = callMetamethod(state, stack[slot], operandName(state, 0));
   fillSlots(stack, state.top, state.top + 1);
   for (let index = state.top; index > slot; index--) {
     const from = stack[index - 1];

@@ -15,16 +15,20 @@ import {
 
 /** Called when the count has come to nothing, with the instruction to go on with saved. */
 export function checkInterrupt(state: LuaState): void {
+  if (!mustYield(state)) return;
+  state.l_G.control.isInterrupted = true;
+  leaveBetweenInstructions(state, state.ci);
+}
+
+/** Asks the server, which may stop the script for good, and begins a new count. */
+function mustYield(state: LuaState): boolean {
   const { control } = state.l_G;
   meter.steps = control.every;
-  if (control.ask === undefined) return;
+  if (control.ask === undefined) return false;
   const canYield = isYieldable(state);
   const action = control.ask(canYield);
   if (typeof action === "object") killScript(state, action.error);
-  if (action === "yield" && canYield) {
-    control.isInterrupted = true;
-    leaveBetweenInstructions(state, state.ci);
-  }
+  return action === "yield" && canYield;
 }
 
 /** Steps until {@linkcode work} asks again. */
@@ -71,13 +75,7 @@ export function giveWay(
   context: unknown,
   then: Continuation,
 ): void {
-  const { control } = state.l_G;
-  meter.steps = control.every;
-  if (control.ask === undefined) return;
-  const canYield = isYieldable(state);
-  const action = control.ask(canYield);
-  if (typeof action === "object") killScript(state, action.error);
-  if (action === "yield" && canYield) suspend(state, then, context);
+  if (mustYield(state)) suspend(state, then, context);
 }
 
 /** Suspends the script in a library function, which `then` continues with the context. */

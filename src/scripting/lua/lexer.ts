@@ -1,55 +1,24 @@
 /** Tokens of Lua 5.1, with PUC Lua's error messages. */
 
 import { untilNul } from "../../base/byte_string.ts";
+import { interned } from "./latin1.ts";
 import { textToNumber } from "./number_text.ts";
 import { chunkId } from "./chunk_id.ts";
 
-/** Words and symbols of more than one character; single characters are their code. */
-export const Token = {
-  And: 257,
-  Break: 258,
-  Do: 259,
-  Else: 260,
-  Elseif: 261,
-  End: 262,
-  False: 263,
-  For: 264,
-  Function: 265,
-  If: 266,
-  In: 267,
-  Local: 268,
-  Nil: 269,
-  Not: 270,
-  Or: 271,
-  Repeat: 272,
-  Return: 273,
-  Then: 274,
-  True: 275,
-  Until: 276,
-  While: 277,
-  Concat: 278,
-  Dots: 279,
-  Equal: 280,
-  GreaterOrEqual: 281,
-  LessOrEqual: 282,
-  NotEqual: 283,
-  Number: 284,
-  Name: 285,
-  String: 286,
-  EndOfText: 287,
-} as const;
+/**
+ * A reserved word, a symbol, or any other single character, as it is spelled. The rest
+ * are `<name>`, `<number>`, `<string>` and `<eof>`, as messages call them.
+ */
+export type Token = string;
 
-const FIRST = Token.And;
-const WORDS = (
-  "and break do else elseif end false for function if in local nil not or " +
-  "repeat return then true until while"
-).split(" ");
-const TEXTS = [
-  ...WORDS,
-  ...["..", "...", "==", ">=", "<=", "~=", "<number>", "<name>", "<string>"],
-  "<eof>",
-];
-const WORD_TOKENS = new Map(WORDS.map((word, index) => [word, FIRST + index]));
+/** Each word as V8's own copy, which the parser compares by address. */
+const WORDS: ReadonlyMap<string, Token> = new Map(
+  (
+    "and break do else elseif end false for function if in local nil not or " +
+    "repeat return then true until while"
+  ).split(" ").map((word) => [word, interned(word)]),
+);
+const LONG_SYMBOLS: readonly Token[] = ["...", "..", "==", "<=", ">=", "~="];
 
 /** As in PUC Lua's lexer, longer than in other messages. */
 const SOURCE_NAME_BYTES_MAX = 80;
@@ -66,7 +35,7 @@ export class SyntaxProblem {
 
 export class Lexer {
   /** The current token. */
-  token = 0;
+  token: Token = "";
   /** The name or string, or the number, that it is. */
   text = "";
   number = 0;
@@ -77,7 +46,7 @@ export class Lexer {
   #position = 0;
   /** Text of the token read last, for messages. */
   #raw = "";
-  #ahead: { token: number; text: string; number: number } | null = null;
+  #ahead: { token: Token; text: string; number: number } | null = null;
 
   constructor(readonly source: string, readonly chunkName: string) {}
 
@@ -92,7 +61,7 @@ export class Lexer {
   }
 
   /** The token after the current one. */
-  peek(): number {
+  peek(): Token {
     const { text, number } = this;
     const token = this.#read();
     this.#ahead = { token, text: this.text, number: this.number };
@@ -111,11 +80,11 @@ export class Lexer {
     throw new SyntaxProblem(`${this.#where()} ${message}`);
   }
 
-  failNear(message: string, token: number): never {
-    const isText = token === Token.Name || token === Token.String ||
-      token === Token.Number;
+  failNear(message: string, token: Token): never {
+    const isText = token === "<name>" || token === "<string>" ||
+      token === "<number>";
     // A zero byte is no token to Lua 5.1: nothing is printed of it.
-    if (token === 0) return this.failPlain(message);
+    if (token === "\0") return this.failPlain(message);
     const near = isText ? untilNul(this.#raw) : tokenText(token);
     throw new SyntaxProblem(`${this.#where()} ${message} near '${near}'`);
   }
@@ -124,11 +93,11 @@ export class Lexer {
     return `${chunkId(this.chunkName, SOURCE_NAME_BYTES_MAX)}:${this.line}:`;
   }
 
-  #read(): number {
+  #read(): Token {
     const { source } = this;
     for (;;) {
       const position = this.#position;
-      if (position >= source.length) return Token.EndOfText;
+      if (position >= source.length) return "<eof>";
       const code = source.charCodeAt(position);
       if (code === 10 || code === 13) this.#newLine();
       else if (code === 32 || (code >= 9 && code <= 12)) this.#position++;
@@ -138,67 +107,44 @@ export class Lexer {
     }
   }
 
-  #readToken(code: number): number {
+  #readToken(code: number): Token {
     const { source } = this;
     const next = source.charCodeAt(this.#position + 1);
     if (isNameStart(code)) return this.#readName();
     if (isDigit(code) || (code === 46 && isDigit(next))) {
       return this.#readNumber();
     }
-    switch (code) {
-      case 34:
-      case 39:
-        return this.#readString(code);
-      case 91:
-        if (next === 91 || next === 61) return this.#readBracket();
-        break;
-      case 46:
-        if (next !== 46) break;
-        if (source.charCodeAt(this.#position + 2) === 46) {
-          return this.#symbol(3, Token.Dots);
-        }
-        return this.#symbol(2, Token.Concat);
-      case 61:
-        if (next === 61) return this.#symbol(2, Token.Equal);
-        break;
-      case 60:
-        if (next === 61) return this.#symbol(2, Token.LessOrEqual);
-        break;
-      case 62:
-        if (next === 61) return this.#symbol(2, Token.GreaterOrEqual);
-        break;
-      case 126:
-        if (next === 61) return this.#symbol(2, Token.NotEqual);
-        break;
-    }
-    return this.#symbol(1, code);
+    if (code === 34 || code === 39) return this.#readString(code);
+    if (code === 91 && (next === 91 || next === 61)) return this.#readBracket();
+    const position = this.#position;
+    const long = next === 46 || next === 61
+      ? LONG_SYMBOLS.find((each) => source.startsWith(each, position))
+      : undefined;
+    const symbol = long ?? source[position];
+    this.#position += symbol.length;
+    return symbol;
   }
 
-  #symbol(length: number, token: number): number {
-    this.#position += length;
-    return token;
-  }
-
-  #readName(): number {
+  #readName(): Token {
     NAME.lastIndex = this.#position;
     const name = NAME.exec(this.source)![0];
     this.#position += name.length;
     this.#raw = name;
-    const word = WORD_TOKENS.get(name);
+    const word = WORDS.get(name);
     if (word !== undefined) return word;
     this.text = name;
-    return Token.Name;
+    return "<name>";
   }
 
-  #readNumber(): number {
+  #readNumber(): Token {
     NUMERAL.lastIndex = this.#position;
     const numeral = NUMERAL.exec(this.source)![0];
     this.#position += numeral.length;
     this.#raw = numeral;
     const value = textToNumber(numeral);
-    if (value === undefined) this.failNear("malformed number", Token.Number);
+    if (value === undefined) this.failNear("malformed number", "<number>");
     this.number = value;
-    return Token.Number;
+    return "<number>";
   }
 
   /** Skips a line end: `\n`, `\r`, `\r\n` or `\n\r`. */
@@ -235,16 +181,16 @@ export class Lexer {
     return source.charCodeAt(end) === bracket ? end - position - 1 : -1;
   }
 
-  #readBracket(): number {
+  #readBracket(): Token {
     const level = this.#bracketLevel(this.#position);
     if (level < 0) {
       const end = /=*/y;
       end.lastIndex = this.#position + 1;
       this.#raw = `[${end.exec(this.source)![0]}`;
-      this.failNear("invalid long string delimiter", Token.String);
+      this.failNear("invalid long string delimiter", "<string>");
     }
     this.text = this.#readLong(level, "unfinished long string");
-    return Token.String;
+    return "<string>";
   }
 
   /** Reads `[==[ … ]==]`; gives what is between. */
@@ -257,7 +203,7 @@ export class Lexer {
     let text = "";
     for (;;) {
       if (this.#position >= source.length) {
-        this.failNear(problem, Token.EndOfText);
+        this.failNear(problem, "<eof>");
       }
       const code = source.charCodeAt(this.#position);
       if (code === 10 || code === 13) {
@@ -273,7 +219,7 @@ export class Lexer {
     }
   }
 
-  #readString(quote: number): number {
+  #readString(quote: number): Token {
     const { source } = this;
     const mark = String.fromCharCode(quote);
     let text = "";
@@ -281,12 +227,12 @@ export class Lexer {
     for (;;) {
       this.#raw = mark + text;
       if (this.#position >= source.length) {
-        this.failNear("unfinished string", Token.EndOfText);
+        this.failNear("unfinished string", "<eof>");
       }
       const code = source.charCodeAt(this.#position);
       if (code === quote) break;
       if (code === 10 || code === 13) {
-        this.failNear("unfinished string", Token.String);
+        this.failNear("unfinished string", "<string>");
       }
       if (code === 92) text += this.#readEscape(mark + text);
       else {
@@ -299,7 +245,7 @@ export class Lexer {
     this.#position++;
     this.text = text;
     this.#raw = mark + text + mark;
-    return Token.String;
+    return "<string>";
   }
 
   #readEscape(before: string): string {
@@ -323,7 +269,7 @@ export class Lexer {
     const value = Number(source.slice(start, this.#position));
     if (value > 255) {
       this.#raw = before;
-      this.failNear("escape sequence too large", Token.String);
+      this.failNear("escape sequence too large", "<string>");
     }
     return String.fromCharCode(value);
   }
@@ -344,9 +290,7 @@ function isNameStart(code: number): boolean {
 }
 
 /** How messages name a token. */
-export function tokenText(token: number): string {
-  if (token >= FIRST) return TEXTS[token - FIRST];
-  return token < 32 || token === 127
-    ? `char(${token})`
-    : String.fromCharCode(token);
+function tokenText(token: Token): string {
+  const code = token.charCodeAt(0);
+  return code < 32 || code === 127 ? `char(${code})` : token;
 }

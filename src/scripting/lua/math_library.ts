@@ -4,16 +4,16 @@ import {
   argumentCount,
   checkInt,
   checkNumber,
+  type Members,
   pushNumber,
-  register,
+  result,
+  results,
 } from "./arguments.ts";
 import { argumentError, libraryError } from "./errors.ts";
 import { power } from "./arithmetic.ts";
 import type { LuaState } from "./fengari.ts";
 import { nanFrom, POSITIVE_NAN } from "../../base/nan.ts";
 import { nextRandom, RANDOM_MAX, seedRandom } from "./random.ts";
-import { globalsOf } from "./state.ts";
-import { Table } from "./table.ts";
 
 const RADIANS_PER_DEGREE = Math.PI / 180;
 
@@ -21,12 +21,11 @@ const RADIANS_PER_DEGREE = Math.PI / 180;
 function unary(calculate: (x: number) => number, nan?: number) {
   return (state: LuaState): number => {
     const x = checkNumber(state, 1);
-    const result = calculate(x);
-    pushNumber(
+    const value = calculate(x);
+    return result(
       state,
-      result === result ? result : x === x ? nan ?? nanFrom(x, x) : x,
+      value === value ? value : x === x ? nan ?? nanFrom(x, x) : x,
     );
-    return 1;
   };
 }
 
@@ -34,9 +33,8 @@ function binary(calculate: (x: number, y: number) => number) {
   return (state: LuaState): number => {
     const x = checkNumber(state, 1);
     const y = checkNumber(state, 2);
-    const result = calculate(x, y);
-    pushNumber(state, result === result ? result : nanFrom(x, y));
-    return 1;
+    const value = calculate(x, y);
+    return result(state, value === value ? value : nanFrom(x, y));
   };
 }
 
@@ -48,8 +46,7 @@ function extreme(isBetter: (candidate: number, best: number) => boolean) {
       const candidate = checkNumber(state, index);
       if (isBetter(candidate, best)) best = candidate;
     }
-    pushNumber(state, best);
-    return 1;
+    return result(state, best);
   };
 }
 
@@ -71,10 +68,7 @@ function fractionAndExponent(value: number): [number, number] {
 }
 
 function frexp(state: LuaState): number {
-  const [fraction, exponent] = fractionAndExponent(checkNumber(state, 1));
-  pushNumber(state, fraction);
-  pushNumber(state, exponent);
-  return 2;
+  return results(state, ...fractionAndExponent(checkNumber(state, 1)));
 }
 
 function ldexp(state: LuaState): number {
@@ -92,8 +86,7 @@ function ldexp(state: LuaState): number {
     else {value = fraction * 2 ** Math.max(total, -1000) *
         2 ** Math.min(total + 1000, 0);}
   } else value *= 2 ** Math.min(exponent, 1000);
-  pushNumber(state, value);
-  return 1;
+  return result(state, value);
 }
 
 function modf(state: LuaState): number {
@@ -110,21 +103,18 @@ function random(state: LuaState): number {
   const part = (nextRandom(state.l_G.control.random) % RANDOM_MAX) / RANDOM_MAX;
   switch (argumentCount(state)) {
     case 0:
-      pushNumber(state, part);
-      return 1;
+      return result(state, part);
     case 1: {
       const high = checkInt(state, 1);
       if (high < 1) argumentError(state, 1, "interval is empty");
-      pushNumber(state, Math.floor(part * high) + 1);
-      return 1;
+      return result(state, Math.floor(part * high) + 1);
     }
     case 2: {
       const low = checkInt(state, 1);
       const high = checkInt(state, 2);
       if (low > high) argumentError(state, 2, "interval is empty");
       // In C the difference is an int, too.
-      pushNumber(state, Math.floor(part * ((high - low + 1) | 0)) + low);
-      return 1;
+      return result(state, Math.floor(part * ((high - low + 1) | 0)) + low);
     }
   }
   return libraryError(state, "wrong number of arguments");
@@ -135,35 +125,32 @@ function randomseed(state: LuaState): number {
   return 0;
 }
 
-export function openMath(state: LuaState): void {
-  const table = new Table();
-  const fmod = binary((x, y) => x % y);
-  register(table, {
-    ...{ frexp, ldexp, modf, random, randomseed, fmod, mod: fmod },
-    abs: unary(Math.abs),
-    acos: unary(Math.acos, POSITIVE_NAN),
-    asin: unary(Math.asin, POSITIVE_NAN),
-    atan: unary(Math.atan),
-    atan2: binary(Math.atan2),
-    ceil: unary(Math.ceil),
-    cos: unary(Math.cos),
-    cosh: unary(Math.cosh),
-    deg: unary((x) => x / RADIANS_PER_DEGREE),
-    exp: unary(Math.exp),
-    floor: unary(Math.floor),
-    log: unary(Math.log),
-    log10: unary(Math.log10),
-    max: extreme((candidate, best) => candidate > best),
-    min: extreme((candidate, best) => candidate < best),
-    pow: binary(power),
-    rad: unary((x) => x * RADIANS_PER_DEGREE),
-    sin: unary(Math.sin),
-    sinh: unary(Math.sinh),
-    sqrt: unary(Math.sqrt),
-    tan: unary(Math.tan),
-    tanh: unary(Math.tanh),
-  });
-  table.setNode("pi", Math.PI);
-  table.setNode("huge", Infinity);
-  globalsOf(state).setNode("math", table);
-}
+const fmod = binary((x, y) => x % y);
+
+export const MATH: Members = {
+  ...{ frexp, ldexp, modf, random, randomseed, fmod, mod: fmod },
+  abs: unary(Math.abs),
+  acos: unary(Math.acos, POSITIVE_NAN),
+  asin: unary(Math.asin, POSITIVE_NAN),
+  atan: unary(Math.atan),
+  atan2: binary(Math.atan2),
+  ceil: unary(Math.ceil),
+  cos: unary(Math.cos),
+  cosh: unary(Math.cosh),
+  deg: unary((x) => x / RADIANS_PER_DEGREE),
+  exp: unary(Math.exp),
+  floor: unary(Math.floor),
+  log: unary(Math.log),
+  log10: unary(Math.log10),
+  max: extreme((candidate, best) => candidate > best),
+  min: extreme((candidate, best) => candidate < best),
+  pow: binary(power),
+  rad: unary((x) => x * RADIANS_PER_DEGREE),
+  sin: unary(Math.sin),
+  sinh: unary(Math.sinh),
+  sqrt: unary(Math.sqrt),
+  tan: unary(Math.tan),
+  tanh: unary(Math.tanh),
+  pi: Math.PI,
+  huge: Infinity,
+};

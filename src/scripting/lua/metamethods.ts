@@ -23,7 +23,7 @@ import { nanFrom, negated } from "../../base/nan.ts";
 import { textToNumber } from "./number_text.ts";
 import type { OperandName } from "./proto.ts";
 import { type Table } from "./table.ts";
-import { keyProblem, put, tagged, untagged } from "./tags.ts";
+import { keyProblem, put, READ_ONLY, tagged, untagged } from "./tags.ts";
 
 /** Type tags; as an enumeration of this file they are plain numbers. */
 const enum Type {
@@ -150,9 +150,7 @@ export function setTable(
     let method: TValue | undefined;
     if (current.type === Type.Table) {
       const table = current.value as Table;
-      if (table.isReadOnly) {
-        runError(state, "Attempt to modify a readonly table");
-      }
+      if (table.isReadOnly) runError(state, READ_ONLY);
       const problem = keyProblem(untagged(key));
       if (problem !== undefined) runError(state, problem);
       method = table.metatable === null || table.get(key.value) !== undefined
@@ -208,12 +206,8 @@ export function arithmetic(
   if (found === undefined) {
     const isLeftWrong = a === undefined;
     const name = operandName(state, isLeftWrong ? 2 : 3);
-    typeError(
-      state,
-      isLeftWrong ? left : right,
-      "perform arithmetic on",
-      name,
-    );
+    const wrong = isLeftWrong ? left : right;
+    typeError(state, wrong, "perform arithmetic on", name);
   }
   copy(callWithResult(state, found, left, right), target);
 }
@@ -261,14 +255,9 @@ export function lengthOf(
   value: TValue,
   target: TValue,
 ): void {
-  if (value.type === Type.Table) {
-    const length = (value.value as Table).length();
-    target.type = Type.Number;
-    target.value = length;
-  } else if (value.type === Type.String) {
-    const { length } = value.value as string;
-    target.type = Type.Number;
-    target.value = length;
+  if (value.type === Type.Table) put(target, (value.value as Table).length());
+  else if (value.type === Type.String) {
+    put(target, (value.value as string).length);
   } else {
     const method = metamethodOf(state, value, Metamethod.LEN);
     if (method.type === 0) {

@@ -1,9 +1,10 @@
 /** Nodes of operators, with constants folded as PUC Lua 5.1 folds them. */
 
-import type {
-  ArithmeticOperator,
-  ComparisonOperator,
-  Expression,
+import {
+  type ArithmeticOperator,
+  type ComparisonOperator,
+  type Expression,
+  isMultiple,
 } from "./ast.ts";
 import { modulo, power } from "./arithmetic.ts";
 
@@ -22,13 +23,11 @@ export function binary(
 ): Expression {
   switch (operator) {
     case "and":
-      if (isTrue(left)) return single(right, line);
-      return { kind: operator, line, left, right };
     case "or":
-      if (left.kind === "nil" || left.kind === "false") {
-        return single(right, line);
-      }
-      return { kind: operator, line, left, right };
+      // `true and x` and `false or x` are `x`.
+      return truthOf(left) === (operator === "and")
+        ? single(right, line)
+        : { kind: operator, line, left, right };
     case "..":
       // To the right, as it groups.
       return right.kind === "concat"
@@ -46,26 +45,17 @@ export function binary(
   return { kind: "comparison", line, operator, left, right };
 }
 
-export function isConstant(expression: Expression): boolean {
-  return expression.kind === "nil" || expression.kind === "false" ||
-    isTrue(expression);
-}
-
-function isTrue(expression: Expression): boolean {
-  switch (expression.kind) {
-    case "true":
-    case "number":
-    case "string":
-      return true;
-  }
-  return false;
+/** Whether a constant counts as true; undefined if the expression is none. */
+export function truthOf({ kind }: Expression): boolean | undefined {
+  if (kind === "nil" || kind === "false") return false;
+  return kind === "true" || kind === "number" || kind === "string"
+    ? true
+    : undefined;
 }
 
 /** Of several values the first. */
-function single(expression: Expression, line: number): Expression {
-  return expression.kind === "call" || expression.kind === "vararg"
-    ? { kind: "paren", line, inner: expression }
-    : expression;
+function single(inner: Expression, line: number): Expression {
+  return isMultiple(inner) ? { kind: "paren", line, inner } : inner;
 }
 
 export function unary(
@@ -76,17 +66,8 @@ export function unary(
   if (operator === "-" && operand.kind === "number") {
     return { kind: "number", line, value: -operand.value };
   }
-  if (operator === "not") {
-    switch (operand.kind) {
-      case "nil":
-      case "false":
-        return { kind: "true", line };
-      case "true":
-      case "number":
-      case "string":
-        return { kind: "false", line };
-    }
-  }
+  const truth = operator === "not" ? truthOf(operand) : undefined;
+  if (truth !== undefined) return { kind: truth ? "false" : "true", line };
   return { kind: "unary", line, operator, operand };
 }
 

@@ -12,8 +12,8 @@ import type {
 } from "./ast.ts";
 import { Variable } from "./ast.ts";
 import { generate } from "./generator.ts";
-import { Lexer, Token, tokenText } from "./lexer.ts";
-import { binary, isConstant, type Operator, unary } from "./operators.ts";
+import { Lexer, type Token } from "./lexer.ts";
+import { binary, type Operator, truthOf, unary } from "./operators.ts";
 import { Proto } from "./proto.ts";
 
 const VARIABLES_MAX = 200;
@@ -22,24 +22,30 @@ const LEVELS_MAX = 200;
 const UNARY_PRIORITY = 8;
 
 /** Priorities to the left and to the right of each binary operator. */
-const OPERATORS: ReadonlyMap<number, readonly [Operator, number, number]> =
-  new Map<number, readonly [Operator, number, number]>([
-    [43, ["+", 6, 6]],
-    [45, ["-", 6, 6]],
-    [42, ["*", 7, 7]],
-    [47, ["/", 7, 7]],
-    [37, ["%", 7, 7]],
-    [94, ["^", 10, 9]],
-    [Token.Concat, ["..", 5, 4]],
-    [Token.NotEqual, ["~=", 3, 3]],
-    [Token.Equal, ["==", 3, 3]],
-    [60, ["<", 3, 3]],
-    [Token.LessOrEqual, ["<=", 3, 3]],
-    [62, [">", 3, 3]],
-    [Token.GreaterOrEqual, [">=", 3, 3]],
-    [Token.And, ["and", 2, 2]],
-    [Token.Or, ["or", 1, 1]],
-  ]);
+const PRIORITIES: ReadonlyMap<Token, readonly [number, number]> = new Map([
+  ["+", [6, 6]],
+  ["-", [6, 6]],
+  ["*", [7, 7]],
+  ["/", [7, 7]],
+  ["%", [7, 7]],
+  ["^", [10, 9]],
+  ["..", [5, 4]],
+  ["~=", [3, 3]],
+  ["==", [3, 3]],
+  ["<", [3, 3]],
+  ["<=", [3, 3]],
+  [">", [3, 3]],
+  [">=", [3, 3]],
+  ["and", [2, 2]],
+  ["or", [1, 1]],
+]);
+const BLOCK_ENDS: readonly Token[] = [
+  "else",
+  "elseif",
+  "end",
+  "until",
+  "<eof>",
+];
 
 /** A function being parsed. */
 class FunctionScope {
@@ -112,7 +118,7 @@ class Parser {
     this.#scope.isVararg = true;
     lexer.next();
     const body = this.#block([]);
-    this.#check(Token.EndOfText);
+    this.#check("<eof>");
     return this.#finish({
       ...{ parameters: [], argVariable: undefined, isVararg: true, body },
       ...{ upvalues: [], lineDefined: 0, lastLine: lexer.line },
@@ -129,38 +135,36 @@ class Parser {
 
   // Tokens.
 
-  #accept(token: number): boolean {
+  #accept(token: Token): boolean {
     if (this.#lexer.token !== token) return false;
     this.#lexer.next();
     return true;
   }
 
-  #check(token: number): void {
+  #check(token: Token): void {
     if (this.#lexer.token !== token) this.#failExpected(token);
   }
 
-  #expect(token: number): void {
+  #expect(token: Token): void {
     this.#check(token);
     this.#lexer.next();
   }
 
-  #failExpected(token: number): never {
-    return this.#lexer.fail(`'${tokenText(token)}' expected`);
+  #failExpected(token: Token): never {
+    return this.#lexer.fail(`'${token}' expected`);
   }
 
   /** Expects what closes `opening`, which is in `line`. */
-  #close(closing: number, opening: number, line: number): void {
+  #close(closing: Token, opening: Token, line: number): void {
     if (this.#accept(closing)) return;
     if (line === this.#lexer.line) this.#failExpected(closing);
     this.#lexer.fail(
-      `'${tokenText(closing)}' expected (to close '${
-        tokenText(opening)
-      }' at line ${line})`,
+      `'${closing}' expected (to close '${opening}' at line ${line})`,
     );
   }
 
   #name(): string {
-    this.#check(Token.Name);
+    this.#check("<name>");
     const { text } = this.#lexer;
     this.#lexer.next();
     return text;
@@ -239,52 +243,44 @@ class Parser {
         declared.push(statement.variable);
       }
       isLast = statement.kind === "return" || statement.kind === "break";
-      this.#accept(59);
+      this.#accept(";");
     }
     this.#depth--;
     return { statements, variables: declared, endLine: this.#lexer.line };
   }
 
   #endsBlock(): boolean {
-    switch (this.#lexer.token) {
-      case Token.Else:
-      case Token.Elseif:
-      case Token.End:
-      case Token.Until:
-      case Token.EndOfText:
-        return true;
-    }
-    return false;
+    return BLOCK_ENDS.includes(this.#lexer.token);
   }
 
   #statement(): Statement {
     const lexer = this.#lexer;
     const { line } = lexer;
     switch (lexer.token) {
-      case Token.If:
+      case "if":
         return this.#if(line);
-      case Token.While:
+      case "while":
         return this.#while(line);
-      case Token.Do: {
+      case "do": {
         lexer.next();
         const body = this.#block([]);
-        this.#close(Token.End, Token.Do, line);
+        this.#close("end", "do", line);
         return { kind: "do", line, body };
       }
-      case Token.For:
+      case "for":
         return this.#for(line);
-      case Token.Repeat:
+      case "repeat":
         return this.#repeat(line);
-      case Token.Function:
+      case "function":
         return this.#functionStatement(line);
-      case Token.Local:
+      case "local":
         lexer.next();
-        return this.#accept(Token.Function)
+        return this.#accept("function")
           ? this.#localFunction(line)
           : this.#local();
-      case Token.Return:
+      case "return":
         return this.#return();
-      case Token.Break:
+      case "break":
         lexer.next();
         if (this.#scope.loopDepth === 0) lexer.fail("no loop to break");
         return { kind: "break", line };
@@ -298,20 +294,20 @@ class Parser {
     do {
       lexer.next();
       const condition = this.#expression();
-      this.#expect(Token.Then);
+      this.#expect("then");
       clauses.push({ condition, body: this.#block([]) });
-    } while (lexer.token === Token.Elseif);
-    const otherwise = this.#accept(Token.Else) ? this.#block([]) : undefined;
-    this.#close(Token.End, Token.If, line);
+    } while (lexer.token === "elseif");
+    const otherwise = this.#accept("else") ? this.#block([]) : undefined;
+    this.#close("end", "if", line);
     return { kind: "if", line, clauses, otherwise };
   }
 
   #while(line: number): Statement {
     this.#lexer.next();
     const condition = this.#expression();
-    this.#expect(Token.Do);
+    this.#expect("do");
     const body = this.#loopBody([]);
-    this.#close(Token.End, Token.While, line);
+    this.#close("end", "while", line);
     return { kind: "while", line, condition, body };
   }
 
@@ -329,7 +325,7 @@ class Parser {
     this.#scope.loopDepth++;
     const body = this.#statements(outside);
     this.#scope.loopDepth--;
-    this.#close(Token.Until, Token.Repeat, line);
+    this.#close("until", "repeat", line);
     // The variables of the body are in scope here.
     const condition = this.#expression();
     active.length = outside;
@@ -340,10 +336,10 @@ class Parser {
     this.#lexer.next();
     const first = this.#name();
     switch (this.#lexer.token) {
-      case 61:
+      case "=":
         return this.#numericFor(first, line);
-      case 44:
-      case Token.In:
+      case ",":
+      case "in":
         return this.#genericFor(first, line);
     }
     return this.#lexer.fail("'=' or 'in' expected");
@@ -351,21 +347,21 @@ class Parser {
 
   #numericFor(name: string, line: number): Statement {
     const variable = this.#declare(name, 3);
-    this.#expect(61);
+    this.#expect("=");
     const start = this.#expression();
-    this.#expect(44);
+    this.#expect(",");
     const limit = this.#expression();
-    const step = this.#accept(44) ? this.#expression() : undefined;
+    const step = this.#accept(",") ? this.#expression() : undefined;
     const body = this.#forBody([variable], line);
     return { kind: "numericFor", line, variable, start, limit, step, body };
   }
 
   #genericFor(name: string, line: number): Statement {
     const variables = [this.#declare(name, 3)];
-    while (this.#accept(44)) {
+    while (this.#accept(",")) {
       variables.push(this.#declare(this.#name(), 3 + variables.length));
     }
-    this.#expect(Token.In);
+    this.#expect("in");
     const callLine = this.#lexer.line;
     const values = this.#expressions();
     const body = this.#forBody(variables, line);
@@ -380,10 +376,10 @@ class Parser {
       new Variable("(for 2)"),
       new Variable("(for 3)"),
     );
-    this.#expect(Token.Do);
+    this.#expect("do");
     const body = this.#loopBody(variables);
     active.length -= 3;
-    this.#close(Token.End, Token.For, line);
+    this.#close("end", "for", line);
     return body;
   }
 
@@ -391,16 +387,9 @@ class Parser {
     const lexer = this.#lexer;
     lexer.next();
     let target: Target = this.#resolve(this.#name(), lexer.lastLine);
-    let isMethod = false;
-    while (lexer.token === 46 || lexer.token === 58) {
-      isMethod = lexer.token === 58;
-      lexer.next();
-      const value = this.#name();
-      const at = lexer.lastLine;
-      const key: Expression = { kind: "string", line: at, value };
-      target = { kind: "index", line: at, object: target, key };
-      if (isMethod) break;
-    }
+    while (lexer.token === ".") target = this.#member(target);
+    const isMethod = lexer.token === ":";
+    if (isMethod) target = this.#member(target);
     const value = this.#functionBody(isMethod, line);
     return { kind: "assign", line, targets: [target], values: [value] };
   }
@@ -416,8 +405,8 @@ class Parser {
     const variables: Variable[] = [];
     do {
       variables.push(this.#declare(this.#name(), variables.length));
-    } while (this.#accept(44));
-    const values = this.#accept(61) ? this.#expressions() : [];
+    } while (this.#accept(","));
+    const values = this.#accept("=") ? this.#expressions() : [];
     this.#scope.active.push(...variables);
     return { kind: "local", line: this.#lexer.lastLine, variables, values };
   }
@@ -425,7 +414,7 @@ class Parser {
   #return(): Statement {
     const lexer = this.#lexer;
     lexer.next();
-    const values = this.#endsBlock() || lexer.token === 59
+    const values = this.#endsBlock() || lexer.token === ";"
       ? []
       : this.#expressions();
     return { kind: "return", line: lexer.lastLine, values };
@@ -436,13 +425,13 @@ class Parser {
     const first = this.#primary();
     if (first.kind === "call") return { kind: "call", line, call: first };
     const targets = [this.#asTarget(first)];
-    while (this.#accept(44)) {
+    while (this.#accept(",")) {
       targets.push(this.#asTarget(this.#primary()));
       if (targets.length > LEVELS_MAX - this.#depth) {
         this.#failLimit(LEVELS_MAX - this.#depth, "variables in assignment");
       }
     }
-    this.#expect(61);
+    this.#expect("=");
     const values = this.#expressions();
     return { kind: "assign", line: this.#lexer.lastLine, targets, values };
   }
@@ -462,7 +451,7 @@ class Parser {
 
   #expressions(): Expression[] {
     const list = [this.#expression()];
-    while (this.#accept(44)) list.push(this.#expression());
+    while (this.#accept(",")) list.push(this.#expression());
     return list;
   }
 
@@ -471,11 +460,12 @@ class Parser {
     this.#enter();
     let left = this.#operand();
     for (;;) {
-      const operator = OPERATORS.get(lexer.token);
-      if (operator === undefined || operator[1] <= limit) break;
+      const operator = lexer.token as Operator;
+      const priorities = PRIORITIES.get(operator);
+      if (priorities === undefined || priorities[0] <= limit) break;
       lexer.next();
-      const right = this.#expression(operator[2]);
-      left = binary(operator[0], left, right, lexer.lastLine);
+      const right = this.#expression(priorities[1]);
+      left = binary(operator, left, right, lexer.lastLine);
     }
     this.#depth--;
     return left;
@@ -483,52 +473,44 @@ class Parser {
 
   #operand(): Expression {
     const lexer = this.#lexer;
-    switch (lexer.token) {
-      case Token.Not:
-      case 45:
-      case 35: {
-        const operator = lexer.token === 45
-          ? "-"
-          : lexer.token === 35
-          ? "#"
-          : "not";
-        lexer.next();
-        const operand = this.#expression(UNARY_PRIORITY);
-        return unary(operator, operand, lexer.lastLine);
-      }
+    const { token } = lexer;
+    if (token !== "not" && token !== "-" && token !== "#") {
+      return this.#simple();
     }
-    return this.#simple();
+    lexer.next();
+    const operand = this.#expression(UNARY_PRIORITY);
+    return unary(token, operand, lexer.lastLine);
   }
 
   #simple(): Expression {
     const lexer = this.#lexer;
     const { line, token } = lexer;
     switch (token) {
-      case Token.Number: {
+      case "<number>": {
         const value = lexer.number;
         lexer.next();
         return { kind: "number", line, value };
       }
-      case Token.String: {
+      case "<string>": {
         const value = lexer.text;
         lexer.next();
         return { kind: "string", line, value };
       }
-      case Token.Nil:
-      case Token.True:
-      case Token.False:
+      case "nil":
+      case "true":
+      case "false":
         lexer.next();
-        return { kind: CONSTANTS[token], line };
-      case Token.Dots:
+        return { kind: token, line };
+      case "...":
         if (!this.#scope.isVararg) {
           lexer.fail("cannot use '...' outside a vararg function");
         }
         this.#scope.usesVararg = true;
         lexer.next();
         return { kind: "vararg", line };
-      case 123:
+      case "{":
         return this.#table();
-      case Token.Function:
+      case "function":
         lexer.next();
         return this.#functionBody(false, lexer.line);
     }
@@ -541,31 +523,26 @@ class Parser {
     let expression = this.#prefix();
     for (;;) {
       switch (lexer.token) {
-        case 46: {
-          lexer.next();
-          const value = this.#name();
-          const line = lexer.lastLine;
-          const key: Expression = { kind: "string", line, value };
-          expression = { kind: "index", line, object: expression, key };
+        case ".":
+          expression = this.#member(expression);
           break;
-        }
-        case 91: {
+        case "[": {
           lexer.next();
           const key = this.#expression();
-          this.#expect(93);
+          this.#expect("]");
           const line = lexer.lastLine;
           expression = { kind: "index", line, object: expression, key };
           break;
         }
-        case 58: {
+        case ":": {
           lexer.next();
           const method = this.#name();
           expression = this.#call(expression, method);
           break;
         }
-        case 40:
-        case 123:
-        case Token.String:
+        case "(":
+        case "{":
+        case "<string>":
           expression = this.#call(expression, undefined);
           break;
         default:
@@ -574,19 +551,32 @@ class Parser {
     }
   }
 
+  /** Reads `.name` or `:name` as an index of the object. */
+  #member(object: Expression): Target {
+    this.#lexer.next();
+    const value = this.#name();
+    const line = this.#lexer.lastLine;
+    return {
+      kind: "index",
+      line,
+      object,
+      key: { kind: "string", line, value },
+    };
+  }
+
   #prefix(): Expression {
     const lexer = this.#lexer;
     const { line } = lexer;
-    if (lexer.token === Token.Name) {
+    if (lexer.token === "<name>") {
       const name = this.#name();
       return this.#resolve(name, lexer.lastLine);
     }
-    if (lexer.token !== 40) lexer.fail("unexpected symbol");
+    if (lexer.token !== "(") lexer.fail("unexpected symbol");
     lexer.next();
     const inner = this.#expression();
-    this.#close(41, 40, line);
+    this.#close(")", "(", line);
     // Folding looks through parentheses; assignment does not.
-    if (isConstant(inner)) return inner;
+    if (truthOf(inner) !== undefined) return inner;
     return { kind: "paren", line: lexer.lastLine, inner };
   }
 
@@ -596,23 +586,19 @@ class Parser {
     const { line } = lexer;
     const parts = { kind: "call", line, callee, method, methodLine } as const;
     switch (lexer.token) {
-      case 40: {
+      case "(": {
         if (line !== lexer.lastLine) {
           lexer.fail("ambiguous syntax (function call x new statement)");
         }
         lexer.next();
-        const list = this.#accept(41) ? undefined : this.#expressions();
-        if (list === undefined) return { ...parts, arguments: [] };
-        this.#close(41, 40, line);
+        if (this.#accept(")")) return { ...parts, arguments: [] };
+        const list = this.#expressions();
+        this.#close(")", "(", line);
         return { ...parts, arguments: list };
       }
-      case 123:
-        return { ...parts, arguments: [this.#table()] };
-      case Token.String: {
-        const value = lexer.text;
-        lexer.next();
-        return { ...parts, arguments: [{ kind: "string", line, value }] };
-      }
+      case "{":
+      case "<string>":
+        return { ...parts, arguments: [this.#simple()] };
     }
     return lexer.fail("function arguments expected");
   }
@@ -621,24 +607,24 @@ class Parser {
     const lexer = this.#lexer;
     const { line } = lexer;
     const fields: TableField[] = [];
-    this.#expect(123);
-    while (lexer.token !== 125) {
+    this.#expect("{");
+    while (lexer.token !== "}") {
       fields.push(this.#field());
-      if (!this.#accept(44) && !this.#accept(59)) break;
+      if (!this.#accept(",") && !this.#accept(";")) break;
     }
-    this.#close(125, 123, line);
+    this.#close("}", "{", line);
     return { kind: "table", line, fields };
   }
 
   #field(): TableField {
     const lexer = this.#lexer;
     let key: Expression | undefined;
-    if (lexer.token === 91) {
+    if (lexer.token === "[") {
       lexer.next();
       key = this.#expression();
-      this.#expect(93);
-      this.#expect(61);
-    } else if (lexer.token === Token.Name && lexer.peek() === 61) {
+      this.#expect("]");
+      this.#expect("=");
+    } else if (lexer.token === "<name>" && lexer.peek() === "=") {
       const value = this.#name();
       key = { kind: "string", line: lexer.lastLine, value };
       lexer.next();
@@ -652,15 +638,15 @@ class Parser {
     const lexer = this.#lexer;
     const scope = new FunctionScope(this.#scope, line);
     this.#scope = scope;
-    this.#expect(40);
+    this.#expect("(");
     const parameters = this.#parameters(isMethod ? ["self"] : []);
-    this.#expect(41);
+    this.#expect(")");
     const inScope = scope.argVariable === undefined
       ? parameters
       : [...parameters, scope.argVariable];
     const body = this.#block(inScope);
     const lastLine = lexer.line;
-    this.#close(Token.End, Token.Function, line);
+    this.#close("end", "function", line);
     this.#scope = scope.outer!;
     const proto = this.#finish({
       ...{ parameters, isVararg: scope.isVararg, body },
@@ -679,22 +665,16 @@ class Parser {
     const lexer = this.#lexer;
     const scope = this.#scope;
     const parameters = implicit.map((name) => new Variable(name));
-    if (lexer.token === 41) return parameters;
+    if (lexer.token === ")") return parameters;
     do {
-      if (lexer.token === Token.Name) {
+      if (lexer.token === "<name>") {
         parameters.push(this.#declare(this.#name(), parameters.length));
-      } else if (this.#accept(Token.Dots)) {
+      } else if (this.#accept("...")) {
         scope.isVararg = true;
         scope.argVariable = this.#declare("arg", parameters.length);
         break;
       } else lexer.fail("<name> or '...' expected");
-    } while (this.#accept(44));
+    } while (this.#accept(","));
     return parameters;
   }
 }
-
-const CONSTANTS = {
-  [Token.Nil]: "nil",
-  [Token.True]: "true",
-  [Token.False]: "false",
-} as const;

@@ -47,7 +47,10 @@ export class Matcher {
   #index = 0;
   #place = 0;
 
-  /** `state` gets the errors. It can change, because coroutines can share an iterator. */
+  /**
+   * @param state gets the errors. It can change, because coroutines can share an iterator.
+   * @param canAnchor a leading `^` is an anchor
+   */
   constructor(
     public state: LuaState,
     readonly text: string,
@@ -55,11 +58,6 @@ export class Matcher {
     canAnchor = false,
   ) {
     this.#program = programOf(pattern, canAnchor);
-  }
-
-  /** A matcher for which a leading `^` is an anchor. */
-  static anchored(state: LuaState, text: string, pattern: string): Matcher {
-    return new Matcher(state, text, pattern, true);
   }
 
   get isAnchored(): boolean {

@@ -3,6 +3,9 @@
 import type { TValue } from "./fengari.ts";
 import type { Table } from "./table.ts";
 
+/** Words of an instruction. */
+export const WORDS = 4;
+
 /** How an error message names the value in question: `global 'x'`. */
 export type OperandName = readonly [
   kind: "global" | "local" | "method" | "field" | "upvalue",
@@ -10,7 +13,7 @@ export type OperandName = readonly [
 ];
 
 /**
- * The code is of instructions of four words: an operation (opcodes.ts) and the
+ * The code is of instructions of four words: an operation (vm.ts) and the
  * operands a, b and c. Names are those that fengari's `ldo` reads.
  */
 export class Proto {
@@ -26,25 +29,20 @@ export class Proto {
   captured: Int32Array = new Int32Array(0);
   /** Line of each instruction. */
   lines: Int32Array = new Int32Array(0);
-  /** By 4 * instruction + which operand (1 to 3). */
+  /** By 4 * instruction + which operand (1 to 3), or 0 for the function that it calls. */
   operandNames: Map<number, OperandName> = new Map();
-  lineDefined = 0;
   chunkName = "";
   /** All functions of its chunk, in the order of their ends. */
   chunk: readonly Proto[] = [];
 }
 
 export class LuaClosure {
-  readonly nupvalues: number;
-
   constructor(
     readonly p: Proto,
     readonly upvals: TValue[],
     /** Its globals. */
     public env: Table,
-  ) {
-    this.nupvalues = upvals.length;
-  }
+  ) {}
 }
 
 /** Bytes of V8's heap that the parts of a compiled function take, about. */

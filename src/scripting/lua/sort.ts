@@ -5,7 +5,7 @@
  */
 
 import { pushValue } from "./arguments.ts";
-import { libraryError, runError } from "./errors.ts";
+import { isFalse, libraryError, runError } from "./errors.ts";
 import {
   LUA_TNIL,
   LUA_TNUMBER,
@@ -13,33 +13,24 @@ import {
   type LuaState,
   type TValue,
 } from "./fengari.ts";
-import { isFalse } from "./errors.ts";
 import { isDue } from "./interrupt.ts";
 import { isLess, orderMethod } from "./metamethods.ts";
-import { PAUSE, runSteps, type Steps } from "./resumable.ts";
+import { PAUSE, type Steps } from "./resumable.ts";
 import { type Table } from "./table.ts";
 import { READ_ONLY, tagged } from "./tags.ts";
-
-/** Sorts items 1 to `count` by `comparison`, or by `<` if that is nil. */
-export function sort(
-  state: LuaState,
-  table: Table,
-  comparison: TValue,
-  count: number,
-): number {
-  return runSteps(state, new Sorter(state, table, comparison).sort(count));
-}
 
 /** Steps that comparing two items counts for. */
 const COMPARISON_STEPS = 8;
 
-class Sorter {
+/** Sorts by `comparison`, or by `<` if that is nil. */
+export class Sorter {
   constructor(
     readonly state: LuaState,
     readonly table: Table,
     readonly comparison: TValue,
   ) {}
 
+  /** Sorts items 1 to `count`. */
   *sort(count: number): Steps {
     /** First and last items of what is still to be sorted. */
     const ranges = [1, count];
@@ -79,10 +70,8 @@ class Sorter {
       }
       this.#swap(high - 1, left);
       // The smaller part comes first.
-      const parts = [low, left - 1, left + 1, high];
-      if (left - low < high - left) {
-        ranges.push(...parts.slice(2), low, left - 1);
-      } else ranges.push(...parts);
+      if (left - low < high - left) ranges.push(left + 1, high, low, left - 1);
+      else ranges.push(low, left - 1, left + 1, high);
     }
     return 0;
   }

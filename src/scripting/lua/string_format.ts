@@ -4,8 +4,9 @@ import {
   argumentCount,
   checkNumber,
   checkText,
-  pushText,
+  result,
   toInteger,
+  toLong,
 } from "./arguments.ts";
 import { argumentError, libraryError } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
@@ -79,26 +80,25 @@ export function format(state: LuaState): number {
   const text = checkText(state, 1);
   const count = argumentCount(state);
   let index = 1;
-  let result = "";
+  let output = "";
   let position = 0;
   for (;;) {
     const mark = text.indexOf("%", position);
     if (mark < 0) break;
-    result += text.slice(position, mark);
+    output += text.slice(position, mark);
     allocate(PIECE_BYTES);
     work(state, PIECE_STEPS);
     if (text[mark + 1] === "%") {
-      result += "%";
+      output += "%";
       position = mark + 2;
       continue;
     }
     if (++index > count) argumentError(state, index, "no value");
     const { conversion, end, hasPoint } = scan(state, text, mark + 1);
-    result += convert(state, index, text[end] ?? "", conversion, hasPoint);
+    output += convert(state, index, text[end] ?? "", conversion, hasPoint);
     position = end + 1;
   }
-  pushText(state, result + text.slice(position));
-  return 1;
+  return result(state, output + text.slice(position));
 }
 
 function convert(
@@ -129,7 +129,7 @@ function convert(
     case "x":
     case "X":
       return formatInteger(
-        toUnsigned(checkNumber(state, index)),
+        toLong(checkNumber(state, index)),
         letter,
         conversion,
       );
@@ -151,12 +151,6 @@ function convert(
     state,
     `invalid option '%${untilNul(letter)}' to 'format'`,
   );
-}
-
-/** C's conversion of a double to `unsigned long`, on x86. */
-function toUnsigned(value: number): bigint {
-  if (value >= 2 ** 63) return value < 2 ** 64 ? BigInt(Math.trunc(value)) : 0n;
-  return BigInt(toInteger(value));
 }
 
 /** As a literal that Lua reads back. */

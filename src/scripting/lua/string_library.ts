@@ -4,31 +4,28 @@ import { untilNul } from "../../base/byte_string.ts";
 import {
   argument,
   argumentCount,
+  bound,
+  boundValue,
   checkFunction,
   checkInt,
   checkInteger,
   checkText,
   hasRoomFor,
   isNone,
+  type Members,
   optionalInt,
   optionalInteger,
-  push,
-  pushNil,
   pushNumber,
-  pushText,
   pushValue,
-  register,
+  result,
+  results,
 } from "./arguments.ts";
 import { STRING_BYTES_MAX, textOf } from "./concatenate.ts";
 import { argumentError, isFalse, libraryError, typeName } from "./errors.ts";
 import {
-  CClosure,
   type Continuation,
   lapi,
-  ldo,
-  LUA_TCCL,
   LUA_TFUNCTION,
-  LUA_TLIGHTUSERDATA,
   LUA_TNUMBER,
   LUA_TSTRING,
   LUA_TTABLE,
@@ -40,9 +37,7 @@ import { allocate, meteredText, spend } from "./meter.ts";
 import { numberToText } from "./number_text.ts";
 import { Matcher, PAUSED } from "./patterns.ts";
 import { PAUSE, runSteps, type Steps } from "./resumable.ts";
-import { globalsOf } from "./state.ts";
 import { format } from "./string_format.ts";
-import { Table } from "./table.ts";
 
 const BEYOND_ASCII = /[\x80-\xff]/;
 const SPECIAL = /[\^$*+?.([%-]/;
@@ -63,7 +58,7 @@ function byte(state: LuaState): number {
   if (end > text.length) end = text.length;
   if (start > end) return 0;
   const count = end - start + 1;
-  if (!hasRoomFor(state, count, ldo.luaD_growstack)) {
+  if (!hasRoomFor(state, count)) {
     libraryError(state, "stack overflow (string slice too long)");
   }
   spend(8 * count);
@@ -81,8 +76,7 @@ function char(state: LuaState): number {
     if (code < 0 || code > 255) argumentError(state, index, "invalid value");
     text += String.fromCharCode(code);
   }
-  pushText(state, text);
-  return 1;
+  return result(state, text);
 }
 
 /** The header of PUC Lua's binary chunks on a 64-bit machine. */
@@ -96,13 +90,11 @@ function dump(state: LuaState): number {
   if (checkFunction(state, 1).type !== LUA_TFUNCTION) {
     libraryError(state, "unable to dump given function");
   }
-  pushText(state, CHUNK_HEADER);
-  return 1;
+  return result(state, CHUNK_HEADER);
 }
 
 function len(state: LuaState): number {
-  pushNumber(state, checkText(state, 1).length);
-  return 1;
+  return result(state, checkText(state, 1).length);
 }
 
 /** Letters of ASCII in the other case; all other bytes stay. */
@@ -122,13 +114,11 @@ function mapCase(text: string, isUpper: boolean): string {
 }
 
 function lower(state: LuaState): number {
-  pushText(state, mapCase(checkText(state, 1), false));
-  return 1;
+  return result(state, mapCase(checkText(state, 1), false));
 }
 
 function upper(state: LuaState): number {
-  pushText(state, mapCase(checkText(state, 1), true));
-  return 1;
+  return result(state, mapCase(checkText(state, 1), true));
 }
 
 function rep(state: LuaState): number {
@@ -137,28 +127,20 @@ function rep(state: LuaState): number {
   if (text.length * count > STRING_BYTES_MAX) {
     libraryError(state, "not enough memory");
   }
-  pushText(state, text.repeat(count));
-  return 1;
+  return result(state, text.repeat(count));
 }
 
 function reverse(state: LuaState): number {
   const text = checkText(state, 1);
   allocate(text.length);
-  pushText(state, meteredText(bytesFromLatin1(text).reverse()));
-  return 1;
+  return result(state, meteredText(bytesFromLatin1(text).reverse()));
 }
 
 function sub(state: LuaState): number {
   const text = checkText(state, 1);
   const start = fromStart(checkInteger(state, 2), text.length);
   const end = fromStart(optionalInteger(state, 3, -1), text.length);
-  pushText(state, text.slice(Math.max(0, start - 1), end));
-  return 1;
-}
-
-function pushCapture(state: LuaState, capture: string | number): void {
-  if (typeof capture === "number") pushNumber(state, capture);
-  else pushText(state, capture);
+  return result(state, text.slice(Math.max(0, start - 1), end));
 }
 
 /** Pushes all captures, or the whole match if there is none. */
@@ -170,9 +152,9 @@ function pushCaptures(
   wholeCounts: boolean,
 ): number {
   const count = matcher.captureCount(wholeCounts);
-  hasRoomFor(state, count, ldo.luaD_growstack);
+  hasRoomFor(state, count);
   for (let index = 0; index < count; index++) {
-    pushCapture(state, matcher.capture(index, start, end));
+    result(state, matcher.capture(index, start, end));
   }
   return count;
 }
@@ -187,52 +169,48 @@ function search(state: LuaState, isFind: boolean): number {
       !SPECIAL.test(untilNul(pattern));
     if (isPlain) return findPlain(state, text, pattern, start);
   }
-  const matcher = Matcher.anchored(state, text, pattern);
+  const matcher = new Matcher(state, text, pattern, true);
   matcher.begin(start);
   return isFind ? goOnFinding(state, matcher) : goOnMatching(state, matcher);
 }
 
-/** Looks for a match from place to place; undefined if the script has to be asked about first. */
-function seek(matcher: Matcher): number | undefined {
+/**
+ * Looks for a match from place to place; gives its end, or -1. If the script gives way
+ * meanwhile, it goes on with `caller`.
+ */
+function seek(
+  state: LuaState,
+  matcher: Matcher,
+  caller: typeof goOnFinding,
+): number {
   for (;;) {
     const end = matcher.run();
-    if (end === PAUSED) return undefined;
     if (end >= 0) return end;
     const { first } = matcher;
-    if (first >= matcher.text.length || matcher.isAnchored) return -1;
-    matcher.begin(first + 1);
+    if (end === PAUSED) giveWay(state, [caller, matcher], seekAgain);
+    else if (first >= matcher.text.length || matcher.isAnchored) return -1;
+    else matcher.begin(first + 1);
   }
 }
 
+const seekAgain: Continuation = (state, _status, context) => {
+  const [caller, matcher] = context as [typeof goOnFinding, Matcher];
+  return caller(state, matcher);
+};
+
 function goOnFinding(state: LuaState, matcher: Matcher): number {
-  let end = seek(matcher);
-  for (; end === undefined; end = seek(matcher)) {
-    giveWay(state, matcher, continueFinding);
-  }
-  if (end < 0) {
-    pushNil(state);
-    return 1;
-  }
+  const end = seek(state, matcher, goOnFinding);
+  if (end < 0) return result(state, undefined);
   pushNumber(state, matcher.first + 1);
   pushNumber(state, end);
   return 2 + pushCaptures(state, matcher, matcher.first, end, false);
 }
 
 function goOnMatching(state: LuaState, matcher: Matcher): number {
-  let end = seek(matcher);
-  for (; end === undefined; end = seek(matcher)) {
-    giveWay(state, matcher, continueMatching);
-  }
-  if (end >= 0) return pushCaptures(state, matcher, matcher.first, end, true);
-  pushNil(state);
-  return 1;
+  const end = seek(state, matcher, goOnMatching);
+  if (end < 0) return result(state, undefined);
+  return pushCaptures(state, matcher, matcher.first, end, true);
 }
-
-const continueFinding: Continuation = (state, _status, matcher) =>
-  goOnFinding(state, matcher as Matcher);
-
-const continueMatching: Continuation = (state, _status, matcher) =>
-  goOnMatching(state, matcher as Matcher);
 
 function findPlain(
   state: LuaState,
@@ -241,13 +219,8 @@ function findPlain(
   start: number,
 ): number {
   const found = text.indexOf(wanted, start);
-  if (found < 0) {
-    pushNil(state);
-    return 1;
-  }
-  pushNumber(state, found + 1);
-  pushNumber(state, found + wanted.length);
-  return 2;
+  if (found < 0) return result(state, undefined);
+  return results(state, found + 1, found + wanted.length);
 }
 
 function find(state: LuaState): number {
@@ -261,35 +234,24 @@ function match(state: LuaState): number {
 function gmatch(state: LuaState): number {
   const matcher = new Matcher(state, checkText(state, 1), checkText(state, 2));
   matcher.begin(0);
-  const closure = new CClosure(state, nextMatch, 1);
-  closure.upvalue[0].type = LUA_TLIGHTUSERDATA;
-  closure.upvalue[0].value = matcher;
-  push(state, LUA_TCCL, closure);
-  return 1;
+  return result(state, bound(state, nextMatch, matcher));
 }
 
 function nextMatch(state: LuaState): number {
-  const { upvalue } = state.ci.func.value as { upvalue: { value: Matcher }[] };
-  const matcher = upvalue[0].value;
+  const matcher = boundValue<Matcher>(state);
   matcher.state = state;
   return goOnIterating(state, matcher);
 }
 
 function goOnIterating(state: LuaState, matcher: Matcher): number {
   if (matcher.first > matcher.text.length) return 0;
-  let end = seek(matcher);
-  for (; end === undefined; end = seek(matcher)) {
-    giveWay(state, matcher, continueIterating);
-  }
+  let end = seek(state, matcher, goOnIterating);
   const { first } = matcher;
   const count = end < 0 ? 0 : pushCaptures(state, matcher, first, end, true);
   if (end < 0) end = matcher.text.length + 1;
   matcher.begin(end === first ? end + 1 : end);
   return count;
 }
-
-const continueIterating: Continuation = (state, _status, matcher) =>
-  goOnIterating(state, matcher as Matcher);
 
 function gsub(state: LuaState): number {
   return runSteps(state, substitute(state));
@@ -304,9 +266,9 @@ function* substitute(state: LuaState): Steps {
   if (![LUA_TNUMBER, LUA_TSTRING, LUA_TTABLE, 6].includes(kind)) {
     argumentError(state, 3, "string/function/table expected");
   }
-  const matcher = Matcher.anchored(state, text, pattern);
+  const matcher = new Matcher(state, text, pattern, true);
   const template = textOf(replacement);
-  let result = "";
+  let output = "";
   let count = 0;
   let start = 0;
   let copied = 0;
@@ -318,21 +280,21 @@ function* substitute(state: LuaState): Steps {
     if (end >= 0) {
       count++;
       allocate(PIECE_BYTES);
-      result += text.slice(copied, start);
+      output += text.slice(copied, start);
       if (template !== undefined) {
-        result += filled(matcher, template, start, end);
+        output += filled(matcher, template, start, end);
       } else {
         if (kind === LUA_TTABLE) {
-          pushCapture(state, matcher.capture(0, start, end));
+          result(state, matcher.capture(0, start, end));
           lapi.lua_gettable(state, 3);
         } else {
           pushValue(state, argument(state, 3));
           yield pushCaptures(state, matcher, start, end, true);
         }
-        result += takeReplacement(state, text, start, end);
+        output += takeReplacement(state, text, start, end);
       }
       copied = end;
-      if (result.length > STRING_BYTES_MAX) {
+      if (output.length > STRING_BYTES_MAX) {
         libraryError(state, "not enough memory");
       }
     }
@@ -341,9 +303,7 @@ function* substitute(state: LuaState): Steps {
     else break;
     if (matcher.isAnchored) break;
   }
-  pushText(state, result + text.slice(copied));
-  pushNumber(state, count);
-  return 2;
+  return results(state, output + text.slice(copied), count);
 }
 
 /** A replacement text with its `%0` to `%9` filled in. */
@@ -354,23 +314,23 @@ function filled(
   end: number,
 ): string {
   if (!template.includes("%")) return template;
-  let result = "";
+  let output = "";
   for (let index = 0; index < template.length; index++) {
     const each = template.charAt(index);
     if (each !== "%") {
-      result += each;
+      output += each;
       continue;
     }
     // After the last character C has its NUL.
     const next = template.charAt(++index) || "\0";
-    if (next < "0" || next > "9") result += next;
-    else if (next === "0") result += matcher.text.slice(start, end);
+    if (next < "0" || next > "9") output += next;
+    else if (next === "0") output += matcher.text.slice(start, end);
     else {
       const capture = matcher.capture(next.charCodeAt(0) - 49, start, end);
-      result += typeof capture === "number" ? numberToText(capture) : capture;
+      output += typeof capture === "number" ? numberToText(capture) : capture;
     }
   }
-  return result;
+  return output;
 }
 
 /** Takes the replacement that a function or table has given for a match. */
@@ -388,25 +348,18 @@ function takeReplacement(
   );
 }
 
-export function openString(state: LuaState): void {
-  const table = new Table();
-  register(table, {
-    ...{
-      byte,
-      char,
-      dump,
-      find,
-      format,
-      gmatch,
-      gfind: gmatch,
-      gsub,
-      len,
-      lower,
-    },
-    ...{ match, rep, reverse, sub, upper },
-  });
-  globalsOf(state).setNode("string", table);
-  const metatable = new Table();
-  metatable.setNode("__index", table);
-  state.l_G.mt[LUA_TSTRING] = metatable;
-}
+export const STRING: Members = {
+  ...{
+    byte,
+    char,
+    dump,
+    find,
+    format,
+    gmatch,
+    gfind: gmatch,
+    gsub,
+    len,
+    lower,
+  },
+  ...{ match, rep, reverse, sub, upper },
+};

@@ -4,19 +4,17 @@ import {
   argumentsOf,
   checkNumber,
   checkText,
+  type Members,
   optionalInteger,
   pushNil,
   pushNumber,
-  pushText,
-  pushValue,
-  register,
+  result,
 } from "./arguments.ts";
-import { argumentError, libraryError } from "./errors.ts";
+import { argumentError, libraryError, pushText } from "./errors.ts";
 import type { LuaState } from "./fengari.ts";
 import { work } from "./interrupt.ts";
 import { allocate } from "./meter.ts";
 import { toNumber } from "./metamethods.ts";
-import { globalsOf } from "./state.ts";
 import {
   type Field,
   FIELD_BYTES,
@@ -26,8 +24,6 @@ import {
 } from "./struct_format.ts";
 import { packNumber, unpackNumber } from "./struct_numbers.ts";
 import { packPlain, unpackPlain } from "./struct_plain.ts";
-import { Table } from "./table.ts";
-import { tagged } from "./tags.ts";
 
 function charge(state: LuaState): void {
   allocate(FIELD_BYTES);
@@ -78,8 +74,7 @@ function encodeAll(state: LuaState): string {
 }
 
 function pack(state: LuaState): number {
-  pushText(state, packPlain(argumentsOf(state)) ?? encodeAll(state));
-  return 1;
+  return result(state, packPlain(argumentsOf(state)) ?? encodeAll(state));
 }
 
 /** Reads fields from a string, and pushes their values. */
@@ -146,7 +141,7 @@ class Reader {
 function unpack(state: LuaState): number {
   const plain = unpackPlain(argumentsOf(state));
   if (plain !== undefined) {
-    for (const value of plain) pushValue(state, tagged(value));
+    for (const value of plain) result(state, value);
     return plain.length;
   }
   const fields = fieldsOf(checkText(state, 1));
@@ -175,12 +170,7 @@ function size(state: LuaState): number {
     }
     bytes += paddingOf(field, bytes) + field.size;
   }
-  pushNumber(state, bytes);
-  return 1;
+  return result(state, bytes);
 }
 
-export function openStruct(state: LuaState): void {
-  const table = new Table();
-  register(table, { pack, unpack, size });
-  globalsOf(state).setNode("struct", table);
-}
+export const STRUCT: Members = { pack, unpack, size };

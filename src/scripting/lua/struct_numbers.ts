@@ -1,5 +1,6 @@
 /** Numbers of C structures as bytes, in text. */
 
+import { toLong } from "./arguments.ts";
 import type { Field } from "./struct_format.ts";
 
 const { fromCharCode } = String;
@@ -42,12 +43,6 @@ function packInteger(
     rest >>= 8n;
   }
   return text;
-}
-
-/** C's conversion to `long` when negative, else to `unsigned long`, on x86. */
-function toLong(value: number): bigint {
-  if (value >= 2 ** 63) return value < 2 ** 64 ? BigInt(Math.trunc(value)) : 0n;
-  return value >= -(2 ** 63) ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 }
 
 function packFloat(

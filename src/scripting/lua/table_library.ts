@@ -6,12 +6,12 @@ import {
   checkFunction,
   checkInt,
   checkTable,
+  type Members,
   optionalInt,
   optionalText,
-  pushNumber,
-  pushText,
   pushValue,
-  register,
+  result,
+  results,
   setCount,
 } from "./arguments.ts";
 import { textOf } from "./concatenate.ts";
@@ -19,8 +19,7 @@ import { libraryError, runError, typeName } from "./errors.ts";
 import { LUA_TNIL, type LuaState } from "./fengari.ts";
 import { countValue } from "./interrupt.ts";
 import { runSteps, type Steps } from "./resumable.ts";
-import { sort } from "./sort.ts";
-import { globalsOf } from "./state.ts";
+import { Sorter } from "./sort.ts";
 import { entry, Table } from "./table.ts";
 import { READ_ONLY, tagged, untagged } from "./tags.ts";
 
@@ -32,8 +31,7 @@ function checkWritable(state: LuaState, table: Table): void {
 }
 
 function getn(state: LuaState): number {
-  pushNumber(state, checkTable(state, 1).length());
-  return 1;
+  return result(state, checkTable(state, 1).length());
 }
 
 function setn(state: LuaState): number {
@@ -48,16 +46,13 @@ function maxn(state: LuaState): number {
     countValue(state, 0);
     if (typeof entry.key === "number" && entry.key > max) max = entry.key;
   }
-  pushNumber(state, max);
-  return 1;
+  return result(state, max);
 }
 
 /** Puts argument 2 on the stack, to be called with a key and a value. */
 function pushCall(state: LuaState, key: unknown, value: unknown): number {
   pushValue(state, argument(state, 2));
-  pushValue(state, tagged(key));
-  pushValue(state, tagged(value));
-  return 2;
+  return results(state, key, value);
 }
 
 /** Whether the function called last gave something, which is then the result. */
@@ -157,8 +152,7 @@ function concat(state: LuaState): number {
     }
     text += index < end ? item + separator : item;
   }
-  pushText(state, text);
-  return 1;
+  return result(state, text);
 }
 
 function sortTable(state: LuaState): number {
@@ -166,14 +160,13 @@ function sortTable(state: LuaState): number {
   const count = table.length();
   if (argument(state, 2).type !== LUA_TNIL) checkFunction(state, 2);
   setCount(state, 2);
-  return sort(state, table, argument(state, 2), count);
+  return runSteps(
+    state,
+    new Sorter(state, table, argument(state, 2)).sort(count),
+  );
 }
 
-export function openTable(state: LuaState): void {
-  const table = new Table();
-  register(table, {
-    ...{ concat, foreach, foreachi, getn, insert, maxn, remove, setn },
-    sort: sortTable,
-  });
-  globalsOf(state).setNode("table", table);
-}
+export const TABLE: Members = {
+  ...{ concat, foreach, foreachi, getn, insert, maxn, remove, setn },
+  sort: sortTable,
+};

@@ -3,10 +3,12 @@
 import { strict as assert } from "node:assert";
 import { CompiledScripts } from "../../../../src/scripting/compiled/mod.ts";
 import { ServerFailure } from "../../../../src/scripting/compiled/redis_library.ts";
-import { globalsOf, Table } from "../../../../src/scripting/lua/mod.ts";
-import type { MachineParts } from "../../../../src/scripting/machine.ts";
-import type { ScriptHost } from "../../../../src/scripting/mod.ts";
-import { fill } from "../../../../src/scripting/values.ts";
+import { fill, globalsOf, Table } from "../../../../src/scripting/lua/mod.ts";
+import type {
+  MachineParts,
+  ScriptHost,
+} from "../../../../src/scripting/mod.ts";
+
 import { Interpreter } from "../../../differential/_lua_driver.ts";
 
 function compiledScripts(log: (level: number, text: string) => void) {
