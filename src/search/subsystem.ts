@@ -60,7 +60,7 @@ export const SEARCH: Subsystem = {
       debt: {
         name: "index_merge_documents",
         help: "Documents that merges of search indexes have yet to process.",
-        amount: () => search.mergeDebt,
+        amount: () => search.indexes.mergeDebt,
         bound: () => MERGE_BOUND_DOCUMENTS,
       },
     }];

@@ -54,7 +54,7 @@ serverTest("each operand matches a word of its own", async (server) => {
     const operands = Array.from({ length }, () => operandOf(random));
     const [slop, isInOrder] = [random.below(4), random.below(4) === 0];
     const words = operands.map(({ text }) => text).join(" ");
-    const [query, ...options] = random.below(2) === 0
+    const [query, ...options]: (string | number)[] = random.below(2) === 0
       ? [`(${words})=>{$slop: ${slop}; $inorder: ${isInOrder}}`]
       : [words, "SLOP", slop, ...isInOrder ? ["INORDER"] : []];
     options.push("DIALECT", 1 + random.below(2), "NOCONTENT", "LIMIT", 0, 100);
@@ -96,7 +96,7 @@ for (const padding of [0, 30]) {
         const near = isPhrase
           ? `"${words}"`
           : `((${words})=>{$slop: ${slop}; $inorder: ${isInOrder}})`;
-        const [query, ...options] = random.below(2) === 0
+        const [query, ...options]: (string | number)[] = random.below(2) === 0
           ? [`@${fields.join("|")}:${near}`]
           : [near, "INFIELDS", fields.length, ...fields];
         options.push("DIALECT", 2, "NOCONTENT", "LIMIT", 0, 1000);

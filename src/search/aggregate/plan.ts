@@ -2,7 +2,7 @@
 
 import { MATCHED_TERMS } from "../expression/mod.ts";
 import { excerpt } from "../expression/value.ts";
-import { SearchError } from "../model/errors.ts";
+import { duplicateProperty, SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
 import type { ArrangeClause, Clause, NamedPath } from "./clauses.ts";
 import {
@@ -98,12 +98,7 @@ class Planner {
     );
     this.#names = new Set();
     for (const name of [...properties, ...reducers.map(({ alias }) => alias)]) {
-      if (this.#names.has(name)) {
-        throw new SearchError(
-          `Property \`${excerpt(name)}\` specified more than once`,
-          "FIELD_DUP",
-        );
-      }
+      if (this.#names.has(name)) throw duplicateProperty(excerpt(name));
       this.#names.add(name);
     }
     this.#isGrouped = true;
@@ -139,9 +134,6 @@ class Planner {
     if (loads.length === 0) return;
     const last = this.steps.at(-1);
     if (last?.kind !== "load") this.steps.push({ kind: "load", loads });
-    else {this.steps.splice(-1, 1, {
-        ...last,
-        loads: [...last.loads, ...loads],
-      });}
+    else this.steps.splice(-1, 1, { ...last, loads: last.loads.concat(loads) });
   }
 }

@@ -60,10 +60,7 @@ export function definingCommands(
 ): Command[] {
   const groups = new Map<string, string[]>();
   for (const [term, ids] of synonyms) {
-    for (const id of ids) {
-      if (!groups.has(id)) groups.set(id, []);
-      groups.get(id)!.push(term);
-    }
+    for (const id of ids) groups.getOrInsert(id, []).push(term);
   }
   const updates = [...groups].sort(([one], [other]) => one < other ? -1 : 1)
     .flatMap(([id, terms]) =>

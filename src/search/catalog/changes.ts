@@ -4,7 +4,6 @@ import { equalsIgnoringCase, lowerCase } from "../../base/byte_string.ts";
 import { noSuchIndex, SearchError } from "../model/errors.ts";
 import { WordList } from "../model/word_lists.ts";
 import { normalize } from "../../base/words.ts";
-import { DefinitionArguments } from "./arguments.ts";
 import {
   type Catalog,
   catalogBytes,
@@ -15,6 +14,7 @@ import {
 } from "./catalog.ts";
 import { INDEXES_MAX } from "./limits.ts";
 import { parseSchema } from "./parse_schema.ts";
+import { Arguments } from "../model/arguments.ts";
 
 /** Returns the new catalog. `args` are without the command's name, and have its arity. */
 export type Change = (
@@ -82,7 +82,7 @@ export const createIndex: Change = (catalog, args) => {
 
 export const alterIndex: Change = (catalog, [name, ...rest]) => {
   const index = needIndex(catalog, name);
-  const args = new DefinitionArguments(rest);
+  const args = new Arguments(rest);
   // The index is rebuilt in any case, which queries wait for.
   args.take("SKIPINITIALSCAN");
   if (!args.take("SCHEMA")) {

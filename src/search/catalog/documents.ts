@@ -23,11 +23,12 @@ import {
 import {
   metadataFields,
   type Schema,
+  vectorBytesOf,
   type VectorField,
 } from "../model/schema.ts";
-import { vectorBytesOf, vectorsOf } from "../text/field_values.ts";
-import { isClientError } from "./errors.ts";
+import { vectorsOf } from "../text/field_values.ts";
 import { DOCUMENT_BYTES_MAX } from "./limits.ts";
+import { ClientError } from "../../base/client_error.ts";
 
 /** The most compiled selectors that an index keeps. Queries can name any number. */
 const READERS_MAX = 2048;
@@ -102,15 +103,16 @@ export class DocumentReader {
     ];
   }
 
+  /** Only hashes have fields that expire, and not in a plain listpack. */
+  #mayExpireFields(entry: number): boolean {
+    return this.type === HASH_TAG &&
+      this.#stores.core.x.entryEncoding(entry) !== ENCODING_LISTPACK;
+  }
+
   /** The time at which a field that exists expires, or `Infinity`. */
   expiryOf(entry: number, selector: string): number {
     const { core, core: { x } } = this.#stores;
-    // Only hashes have such fields, and not in a plain listpack.
-    if (
-      this.type !== HASH_TAG || x.entryEncoding(entry) === ENCODING_LISTPACK
-    ) {
-      return Infinity;
-    }
+    if (!this.#mayExpireFields(entry)) return Infinity;
     const ptr = core.putText(selector);
     const whenMs = Number(x.hashFieldExpiry(entry, ptr, selector.length));
     return whenMs > 0 ? whenMs : Infinity;
@@ -119,11 +121,7 @@ export class DocumentReader {
   /** A time up to which the key has a field; undefined if all have expired before `nowMs`. */
   lastsUntil(entry: number, nowMs: number): number | undefined {
     const { x } = this.#stores.core;
-    if (
-      this.type !== HASH_TAG || x.entryEncoding(entry) === ENCODING_LISTPACK
-    ) {
-      return Infinity;
-    }
+    if (!this.#mayExpireFields(entry)) return Infinity;
     x.hashEachBegin(entry);
     while (x.hashEachNext()) {
       const whenMs = Number(x.hashEachWhen()) || Infinity;
@@ -142,7 +140,7 @@ export class DocumentReader {
       const values = this.valuesOf(entry, field.selector);
       return values.length === 0 ? undefined : vectorsOf(field, values, true);
     } catch (error) {
-      if (!isClientError(error)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       return undefined;
     }
   }

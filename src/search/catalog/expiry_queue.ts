@@ -44,11 +44,7 @@ export class ExpiryQueue {
   }
 
   #open(): Index {
-    return this.index ??= new Index(
-      this.#pool,
-      { fields: [PLAIN_TAGS] },
-      () => [],
-    );
+    return this.index ??= new Index(this.#pool, { fields: [PLAIN_TAGS] });
   }
 
   /** Empties the queue and frees its memory. */
@@ -116,7 +112,7 @@ function* eachWith(
   tags: readonly string[],
   visit: (key: string) => void,
 ): Work<void> {
-  const matches = index.matches({ root: anyTagOf(tags), knn: undefined }, {
+  const matches = index.matches({ root: anyTagOf(tags) }, {
     scorer: undefined,
   });
   try {

@@ -5,7 +5,7 @@ import { compileExpression, isTrue, type Value } from "../expression/mod.ts";
 import type { Schema } from "../model/schema.ts";
 import type { ValueReader } from "../text/mod.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { isClientError } from "./errors.ts";
+import { ClientError } from "../../base/client_error.ts";
 
 /** Whether a key belongs in the index. */
 export type IndexFilter = (key: string, read: ValueReader) => boolean;
@@ -34,7 +34,7 @@ export function compileFilter({ filter, fields }: Schema): IndexFilter {
     try {
       return isTrue(expression.evaluate(readers.map((one) => one(key, read))));
     } catch (error) {
-      if (!isClientError(error)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       return false;
     }
   };

@@ -4,15 +4,16 @@ import { FieldError } from "../../types/fields.ts";
 import { compileJsonField, storedPath } from "../../types/json/fields.ts";
 import { SearchError } from "../model/errors.ts";
 import type {
+  Draft,
   Field,
   GeoField,
   Schema,
   TagField,
   TextField,
 } from "../model/schema.ts";
-import type { DefinitionArguments, Draft } from "./arguments.ts";
 import { parseVector } from "./parse_vector.ts";
 import { FIELDS_MAX, TEXT_FIELDS_MAX } from "./limits.ts";
+import type { Arguments } from "../model/arguments.ts";
 
 type Common = Omit<GeoField, "type">;
 
@@ -20,10 +21,7 @@ const TYPES = ["TEXT", "TAG", "NUMERIC", "GEO", "VECTOR", "GEOSHAPE"] as const;
 const MATCHER = /^dm:(?:en|pt|fr|es)$/;
 
 /** Parses the rest of the arguments. Throws `SearchError`. */
-export function parseFields(
-  args: DefinitionArguments,
-  on: Schema["on"],
-): Field[] {
+export function parseFields(args: Arguments, on: Schema["on"]): Field[] {
   if (args.isAtEnd) throw new SearchError("Fields arguments are missing");
   const fields: Field[] = [];
   const names = new Set<string>();
@@ -71,11 +69,7 @@ export function checkPath(path: string, place: string): void {
   }
 }
 
-function parseField(
-  args: DefinitionArguments,
-  on: Schema["on"],
-  common: Common,
-): Field {
+function parseField(args: Arguments, on: Schema["on"], common: Common): Field {
   const { name } = common;
   if (args.isAtEnd) {
     throw new SearchError(`Field \`${name}\` does not have a type`);
@@ -103,7 +97,7 @@ function parseField(
 
 /** Parses an option that text and tag fields share; false if none is next. */
 function acceptStringOption(
-  args: DefinitionArguments,
+  args: Arguments,
   field: Draft<TextField | TagField>,
 ): boolean {
   if (args.take("WITHSUFFIXTRIE")) field.hasSuffixTrie = true;
@@ -113,7 +107,7 @@ function acceptStringOption(
   return true;
 }
 
-function parseText(args: DefinitionArguments, common: Common): TextField {
+function parseText(args: Arguments, common: Common): TextField {
   const field: Draft<TextField> = {
     ...common,
     type: "TEXT",
@@ -135,11 +129,7 @@ function parseText(args: DefinitionArguments, common: Common): TextField {
   }
 }
 
-function parseTag(
-  args: DefinitionArguments,
-  on: Schema["on"],
-  common: Common,
-): TagField {
+function parseTag(args: Arguments, on: Schema["on"], common: Common): TagField {
   const field: Draft<TagField> = {
     ...common,
     type: "TAG",
@@ -160,11 +150,7 @@ function parseTag(
 }
 
 /** Adds `SORTABLE`, `UNF` and `NOINDEX`, which come last. */
-function withSorting(
-  args: DefinitionArguments,
-  on: Schema["on"],
-  field: Field,
-): Field {
+function withSorting(args: Arguments, on: Schema["on"], field: Field): Field {
   let { isSortable, isUnnormalized, isIndexed } = field;
   for (let word; (word = args.take("SORTABLE", "NOINDEX"));) {
     if (word === "NOINDEX") isIndexed = false;

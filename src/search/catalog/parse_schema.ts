@@ -4,6 +4,7 @@ import { lowerCase } from "../../base/byte_string.ts";
 import { compileExpression } from "../expression/mod.ts";
 import { SearchError } from "../model/errors.ts";
 import {
+  type Draft,
   metadataFields,
   OMISSIONS,
   omits,
@@ -11,9 +12,9 @@ import {
 } from "../model/schema.ts";
 import { isLanguage } from "../text/mod.ts";
 import { parseNumber } from "../text/numbers.ts";
-import { DefinitionArguments, type Draft } from "./arguments.ts";
 import { PREFIXES_MAX } from "./limits.ts";
 import { checkPath, parseFields } from "./parse_field.ts";
+import { Arguments } from "../model/arguments.ts";
 
 /** The result of parsing. */
 export interface ParsedSchema {
@@ -25,7 +26,7 @@ export interface ParsedSchema {
 
 /** Throws `SearchError`. The words start with the index's name. */
 export function parseSchema(words: readonly string[]): ParsedSchema {
-  const args = new DefinitionArguments(words);
+  const args = new Arguments(words);
   const schema: Draft<Schema> = {
     name: args.text("the index name"),
     on: "HASH",
@@ -58,7 +59,7 @@ export function parseSchema(words: readonly string[]): ParsedSchema {
   return { schema, args: words, skipsInitialScan };
 }
 
-function parseOption(args: DefinitionArguments, schema: Draft<Schema>): void {
+function parseOption(args: Arguments, schema: Draft<Schema>): void {
   const omission = args.take(...OMISSIONS);
   if (omission !== undefined) {
     schema.omissions = OMISSIONS.filter((one) =>

@@ -1,15 +1,15 @@
 /** Parses the algorithm and the parameters of a vector field. */
 
-import { badArguments } from "../model/arguments.ts";
+import { type Arguments, badArguments } from "../model/arguments.ts";
 import { SearchError } from "../model/errors.ts";
 import {
   COMPONENTS,
+  type Draft,
   type GeoField,
   type VamanaSettings,
   type VectorField,
 } from "../model/schema.ts";
 import { VECTOR_DIMENSION_MAX, VECTOR_M_MAX } from "../vector/mod.ts";
-import type { DefinitionArguments, Draft } from "./arguments.ts";
 
 const MANDATORY = ["TYPE", "DIM", "DISTANCE_METRIC"] as const;
 const PARAMETERS = {
@@ -40,7 +40,7 @@ const TRAINING_THRESHOLD = { least: 1024, usual: 10_240 };
 
 /** Throws `SearchError`. */
 export function parseVector(
-  args: DefinitionArguments,
+  args: Arguments,
   common: Omit<GeoField, "type">,
 ): VectorField {
   const algorithm = args.oneOf(
@@ -98,7 +98,7 @@ export function parseVector(
 
 /** Returns the parameter's name. */
 function parseParameter(
-  args: DefinitionArguments,
+  args: Arguments,
   algorithm: Algorithm,
   field: Draft<VectorField>,
   vamana: Draft<VamanaSettings>,

@@ -18,7 +18,6 @@ import {
 } from "../../framework/spec.ts";
 import { HASH_TAG } from "../../types/hash/fields.ts";
 import { addOptions } from "../catalog/changes.ts";
-import { withSearchErrors } from "../catalog/errors.ts";
 import {
   compileExpression,
   isTrue,
@@ -31,6 +30,7 @@ import { metadataFields } from "../model/schema.ts";
 import type { LiveIndex } from "../node/live_index.ts";
 import { Search } from "../node/search.ts";
 import { isLanguage } from "../text/mod.ts";
+import { withClientErrors } from "../../base/client_error.ts";
 
 const KEY = 2;
 const SCORE = 3;
@@ -73,7 +73,7 @@ const add: CommandSpec = {
       token: "FIELDS",
     }),
   ],
-  handler: withSearchErrors(addHandler),
+  handler: withClientErrors(addHandler),
 };
 
 const get: CommandSpec = {
@@ -86,7 +86,7 @@ const get: CommandSpec = {
   tips: ["nondeterministic_output_order"],
   keys: [keyAt(KEY, "RO", "access")],
   arguments: [string("index"), key("key")],
-  handler: withSearchErrors((call: Call) =>
+  handler: withClientErrors((call: Call) =>
     replyDocument(call, readerOf(call)(KEY))
   ),
 };
@@ -102,7 +102,7 @@ export const DOCUMENT_COMMANDS: readonly CommandSpec[] = [
     arity: -3,
     keys: [keyRange(KEY, -1, 1, "RO", "access")],
     arguments: [string("index"), key("key", MULTIPLE)],
-    handler: withSearchErrors((call: Call) => {
+    handler: withClientErrors((call: Call) => {
       const read = readerOf(call);
       call.reply.array(call.argc - KEY);
       for (let at = KEY; at < call.argc; at++) replyDocument(call, read(at));
@@ -117,7 +117,7 @@ export const DOCUMENT_COMMANDS: readonly CommandSpec[] = [
     flags: ["write"],
     keys: [keyAt(KEY, "RM", "delete")],
     arguments: [string("index"), key("key"), token("dd", "DD", OPTIONAL)],
-    handler: withSearchErrors((call: Call) => {
+    handler: withClientErrors((call: Call) => {
       if (call.argc > 4) {
         throw new SearchError(errors.wrongArity("ft.del"), null);
       }

@@ -197,7 +197,12 @@ export class Execution implements PlanContext {
       const listed = pass.takeListed();
       this.view.budget?.hold(SCORE_BYTES * listed.length);
       for (const { id, score } of listed) scores.set(id, score);
-      checkMatchCount(scores.size);
+      if (scores.size > LISTED_MAX) {
+        throw new SearchError(
+          `A geoshape clause may concern at most ${LISTED_MAX} documents`,
+          "LIMIT_OVER",
+        );
+      }
       if (!isComplete) yield;
     }
     this.#end(pass);
@@ -263,39 +268,31 @@ export class Execution implements PlanContext {
       ? yield* this.scoresOf({ kind: "box", field, bounds: everywhere })
       : near;
     for (const id of near.keys()) {
-      if (
-        !shape.isRelated(
-          view.store.textIn(view.versionOf(id), column)!,
-          relation,
-        )
-      ) related.delete(id);
+      const other = view.store.textIn(view.versionOf(id), column)!;
+      if (!shape.isRelated(other, relation)) related.delete(id);
       yield;
     }
     view.budget?.hold(SCORE_BYTES * related.size);
-    this.#ranges.set(node, [...related.keys()]);
-    return this.#ranges.get(node)!;
+    return this.#ranges.getOrInsert(node, [...related.keys()]);
   }
 
   *idsWithin(range: VectorRangeNode): Work<readonly number[]> {
-    if (!this.#ranges.has(range)) {
-      const { parts, store } = this.view;
-      const at = store.layout.vectorIndexOf(range.field);
-      const search = this.#vectorSearch(range, Infinity, range.radius);
-      const filterOf = yield* this.#filters({ kind: "all", weight: 1 });
-      for (const [index, { segment, firstId }] of parts.entries()) {
-        yield* search.addWithin(
-          segment.vectors[at],
-          firstId,
-          range.epsilon,
-          filterOf(index),
-        );
-        yield;
-      }
-      const { neighbors } = search;
-      this.#keepDistances(range, neighbors);
-      this.#ranges.set(range, neighbors.map(({ id }) => id));
+    const known = this.#ranges.get(range);
+    if (known !== undefined) return known;
+    const { parts, store } = this.view;
+    const at = store.layout.vectorIndexOf(range.field);
+    const search = this.#vectorSearch(range, Infinity, range.radius);
+    const filterOf = yield* this.#filters({ kind: "all", weight: 1 });
+    for (const [index, { segment, firstId }] of parts.entries()) {
+      const codes = segment.vectors[at];
+      yield* search.addWithin(codes, firstId, range.epsilon, filterOf(index));
+      yield;
     }
-    return this.#ranges.get(range)!;
+    this.#keepDistances(range, search.neighbors);
+    return this.#ranges.getOrInsert(
+      range,
+      search.neighbors.map(({ id }) => id),
+    );
   }
 
   *#nearest(knn: Knn): Work<Neighbor[]> {
@@ -374,14 +371,6 @@ export class Execution implements PlanContext {
     for (const { id, distance } of neighbors) byId.set(id, distance);
     this.#distances.set(query.distanceName, byId);
   }
-}
-
-function checkMatchCount(count: number): void {
-  if (count <= LISTED_MAX) return;
-  throw new SearchError(
-    `A geoshape clause may concern at most ${LISTED_MAX} documents`,
-    "LIMIT_OVER",
-  );
 }
 
 function among(neighbors: readonly Neighbor[], child: QueryNode): PlanNode {

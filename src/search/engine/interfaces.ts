@@ -110,12 +110,6 @@ export interface TermRange {
   readonly countMax?: number;
 }
 
-/** A term or tag, and the number of documents that have it. */
-export interface TermCount {
-  readonly term: string;
-  readonly documentCount: number;
-}
-
 export interface IndexStatistics {
   readonly documentCount: number;
   /** The documents of all segments, including removed ones that no merge has dropped. */
@@ -124,8 +118,6 @@ export interface IndexStatistics {
   readonly termCount: number;
   /** Postings of terms and tags. */
   readonly recordCount: number;
-  /** The sum of the documents' weighted numbers of words. */
-  readonly totalLength: number;
   /** The merges that have dropped removed documents, and the bytes of those. */
   readonly collectionCount: number;
   readonly collectedBytes: number;

@@ -69,7 +69,7 @@ function candidateOf(segment: Segment): Candidate {
 export class Merger {
   /** How often writes have filled the mutable segment. */
   fillCount = 0;
-  /** Merges wait while this is above 0. */
+  /** Merges wait while this is above 0, unless memory is short. */
   pauseCount = 0;
   readonly #store: Store;
   /** They take turns. */

@@ -9,7 +9,7 @@ import { CAP_DATA, CAP_NONE } from "../../core/mod.ts";
 import type { AnalyzedDocument } from "../model/document.ts";
 import type { Query, TermPattern } from "../model/query.ts";
 import type { Field, TagField } from "../model/schema.ts";
-import type { Work } from "../../base/work.ts";
+import { STEP_ITEMS, type Work } from "../../base/work.ts";
 import { Execution } from "./execution.ts";
 import type {
   IndexSchema,
@@ -20,7 +20,6 @@ import type {
   Scorer,
   SearchOptions,
   SearchResult,
-  TermCount,
   TermRange,
   Version,
   ViewOptions,
@@ -32,9 +31,9 @@ import { Merger } from "./merger.ts";
 import type { Pool } from "./pool.ts";
 import { type ScoreParts, scorePartsOf } from "./score_parts.ts";
 import { checkpointState, loadState, snapshotState } from "./state.ts";
-import { sizesOf, statisticsOf } from "./statistics.ts";
+import { sizesOf, wordCountOf } from "./statistics.ts";
 import { Store } from "./store.ts";
-import { documentCountOf, matchingTerms } from "./terms.ts";
+import { matchingTerms } from "./terms.ts";
 import { View } from "./view.ts";
 import { putDocument } from "./writer.ts";
 
@@ -46,12 +45,11 @@ export { Pool } from "./pool.ts";
 /** The effort that a write spends on each merge: for a byte that it adds, and for a removal. */
 const BYTE_EFFORT = 4;
 const REMOVAL_EFFORT = 1000;
-/** Terms whose documents are counted between two yields. */
-const STEP_TERMS = 32;
 
 export class Index {
+  /** `load` replaces both. */
+  merger: Merger;
   #store: Store;
-  #merger: Merger;
   readonly #readVectors: KeyVectorReader;
   /** The views of running work, each with its query if it has one. */
   readonly #views = new Map<View, Execution | undefined>();
@@ -59,10 +57,10 @@ export class Index {
   constructor(
     pool: Pool,
     schema: IndexSchema,
-    readVectors: KeyVectorReader,
+    readVectors: KeyVectorReader = () => undefined,
   ) {
     this.#store = new Store(pool, schema);
-    this.#merger = new Merger(this.#store);
+    this.merger = new Merger(this.#store);
     this.#readVectors = readVectors;
   }
 
@@ -70,28 +68,9 @@ export class Index {
     return this.#store.documentCount;
   }
 
-  /** The sealed segments, and the merges that are running. */
+  /** The sealed segments. */
   get segmentCount(): number {
     return this.#store.segments.length - 1;
-  }
-
-  get mergeCount(): number {
-    return this.#merger.mergeCount;
-  }
-
-  /** The documents of the merges that are running or waiting to start. O(1). */
-  get mergeDebt(): number {
-    return this.#merger.debt;
-  }
-
-  /** Whether `merge` has nothing to do under this pressure. O(1). */
-  isSettled(pressure: Pressure): boolean {
-    return this.#merger.isSettled(pressure);
-  }
-
-  /** How often writes have filled the mutable segment. */
-  get fillCount(): number {
-    return this.#merger.fillCount;
   }
 
   /** Whether a segment has lost a page, so that the index must be rebuilt. */
@@ -121,13 +100,6 @@ export class Index {
     }
   }
 
-  /** Lets merges wait, unless memory is short, until the result is called. */
-  pauseMerges(): () => void {
-    const merger = this.#merger;
-    merger.pauseCount++;
-    return () => void merger.pauseCount--;
-  }
-
   /** Whether the key's document was put with this digest. */
   hasDigest(key: string, digest: number): boolean {
     const { layout: { digestColumn }, pool, x } = this.#store;
@@ -150,8 +122,8 @@ export class Index {
     let effort = 0;
     try {
       if (!borrows) store.removeLender(key);
-      if (live !== undefined) this.#merger.pay(REMOVAL_EFFORT);
-      this.#merger.makeRoom();
+      if (live !== undefined) this.merger.pay(REMOVAL_EFFORT);
+      this.merger.makeRoom();
       const bytesBefore = store.core.usedBytes;
       // Writes leave headroom in the module for queries and merges.
       store.x.memoryCap(CAP_DATA);
@@ -167,7 +139,7 @@ export class Index {
       const codes = store.mutable.vectors[store.layout.vectorIndexOf(field)];
       effort += values.length * codes.linkingEffort;
     }
-    this.#merger.pay(effort);
+    this.merger.pay(effort);
   }
 
   /** Returns whether the key was in the index. */
@@ -177,7 +149,7 @@ export class Index {
     const live = store.find(key);
     if (live !== undefined) store.remove(key, live, false);
     store.removeLender(key);
-    if (live !== undefined) this.#merger.pay(REMOVAL_EFFORT);
+    if (live !== undefined) this.merger.pay(REMOVAL_EFFORT);
     return live !== undefined;
   }
 
@@ -279,21 +251,15 @@ export class Index {
   }
 
   /** The words of text fields that match a pattern. */
-  terms(pattern: TermPattern, options: ViewOptions = {}): Work<TermCount[]> {
+  terms(pattern: TermPattern, options: ViewOptions = {}): Work<Set<string>> {
     return this.#withView(options, function* (view) {
-      const counts = new Map<string, number>();
+      const terms = new Set<string>();
       for (const { words } of view.store.layout.scopesOf(undefined)) {
-        const terms = yield* matchingTerms(view, words, pattern);
-        for (const [at, term] of terms.entries()) {
-          const count = yield* documentCountOf(view, words, term);
-          counts.set(term, Math.max(1, count, counts.get(term) ?? 0));
-          if ((at + 1) % STEP_TERMS === 0) yield;
+        for (const term of yield* matchingTerms(view, words, pattern)) {
+          if (terms.add(term).size % STEP_ITEMS === 0) yield;
         }
       }
-      return [...counts].map(([term, documentCount]) => ({
-        term,
-        documentCount,
-      }));
+      return terms;
     });
   }
 
@@ -315,23 +281,23 @@ export class Index {
   }
 
   statistics(): IndexStatistics {
-    return statisticsOf(this.#store);
+    return { ...this.sizes(), termCount: wordCountOf(this.#store) };
   }
 
   /** Merges segments for about a millisecond, if that is due. Returns whether more is. */
   merge(pressure: Pressure): boolean {
-    return this.#merger.work(pressure);
+    return this.merger.work(pressure);
   }
 
   /** The state at this moment, with all its data. It stays valid until it is released. */
   save(): LazyPieces {
-    this.#merger.seal();
+    this.merger.seal();
     return snapshotState(this.#store);
   }
 
   /** The state at this moment, which refers to the pool's page files for its data. */
   checkpoint(): Pieces {
-    this.#merger.seal();
+    this.merger.seal();
     return checkpointState(this.#store);
   }
 
@@ -346,7 +312,7 @@ export class Index {
       }
       merger.seal();
       this.free();
-      [this.#store, this.#merger] = [store, merger];
+      [this.#store, this.merger] = [store, merger];
       return true;
     } finally {
       if (this.#store !== store) store.free();
@@ -355,7 +321,7 @@ export class Index {
 
   free(): void {
     for (const view of this.#views.keys()) this.#close(view);
-    this.#merger.stop();
+    this.merger.stop();
     this.#store.free();
   }
 }

@@ -144,11 +144,12 @@ export class Planner {
     if (this.#isYieldDue()) yield;
     switch (node.kind) {
       case "term":
-      case "tag":
-        return yield* this.#select(
-          selectionsOf(this.#store.layout, node),
-          node.weight,
-        );
+      case "tag": {
+        const selections = selectionsOf(this.#store.layout, node);
+        return selections.length === 1
+          ? yield* this.#selection(selections[0], node.weight)
+          : yield* this.#union(selections, node.weight);
+      }
       case "and":
         return yield* this.#intersection(node);
       case "or":
@@ -230,15 +231,8 @@ export class Planner {
     const node = yield* this.#parent(PLAN_AND, weight, children);
     this.#proximityDepth--;
     const most = Math.min(slop ?? SLOP_MAX, SLOP_MAX);
-    this.#x.planProximity(node, most, isInOrder);
+    this.#x.planProximity(node, most, isInOrder === true);
     return node;
-  }
-
-  #select(selections: readonly Selection[], weight: number): Work<number> {
-    if (selections.length === 1) {
-      return this.#selection(selections[0], weight);
-    }
-    return this.#union(selections, weight);
   }
 
   #selection(selection: Selection, weight: number): Work<number> {

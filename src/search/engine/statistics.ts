@@ -6,7 +6,7 @@ import type { Segment } from "./segment.ts";
 import type { Store } from "./store.ts";
 
 /** Exact for one segment or fewer words than a sketch holds; otherwise its standard error is 3%. */
-function wordCountOf({ core, x, segments }: Store): number {
+export function wordCountOf({ core, x, segments }: Store): number {
   const hashes = new Set<number>();
   let [largest, total] = [0, 0];
   for (const { handle } of segments) {
@@ -23,10 +23,6 @@ function wordCountOf({ core, x, segments }: Store): number {
   return Math.min(Math.max(Math.round(estimate), largest), total);
 }
 
-export function statisticsOf(store: Store): IndexStatistics {
-  return { ...sizesOf(store), termCount: wordCountOf(store) };
-}
-
 /** The statistics that need no pass over terms. */
 export function sizesOf(store: Store): Omit<IndexStatistics, "termCount"> {
   const { x, segments, documentCount, collectionCount, collectedBytes } = store;
@@ -36,7 +32,6 @@ export function sizesOf(store: Store): Omit<IndexStatistics, "termCount"> {
     documentCount,
     maxDocumentNumber: sum(({ count }) => count),
     recordCount: sum(({ handle }) => x.segmentPostingCount(handle)),
-    totalLength: sum(({ live }) => x.liveTotalLength(live)),
     collectionCount,
     collectedBytes,
     postingBytes: sum(({ handle }) => x.segmentPostingBytes(handle)),

@@ -108,8 +108,7 @@ function compile(
   if (syntax.kind === "literal") return () => syntax.value;
   const { name } = syntax;
   if (syntax.kind === "property") {
-    const position = positions.get(name) ?? positions.size;
-    positions.set(name, position);
+    const position = positions.getOrInsert(name, positions.size);
     return ({ values }) => {
       const value = values[position];
       if (value !== undefined || usage === "index") return value;

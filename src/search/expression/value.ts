@@ -2,6 +2,7 @@
 
 import { formatG } from "../../base/printf.ts";
 import { SearchError } from "../model/errors.ts";
+import { DECIMAL } from "../model/arguments.ts";
 
 /** Strings are byte strings. */
 export type Value = string | number | null | readonly Value[];
@@ -9,7 +10,6 @@ export type Value = string | number | null | readonly Value[];
 /** A list of names and values in turn, which RESP3 returns as a map. */
 export class Pairs extends Array<Value> {}
 
-const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const NOT_FINITE = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i;
 /** Significant digits of a number that is not an integer. */
 const DIGITS = 12;

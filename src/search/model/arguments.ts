@@ -1,13 +1,14 @@
 /** Reads the arguments of a search command in order, with RediSearch's errors. */
 
 import { SearchError } from "./errors.ts";
+import { lowerCase } from "../../base/byte_string.ts";
 
 const MISSING = "Expected an argument, but none provided";
 export const MALFORMED = "Could not convert argument to expected type";
 export const OUT_OF_RANGE = "Value is outside acceptable bounds";
-const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
+export const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 
-/** The methods that read take the name of their option, and throw `SearchError`. */
+/** The methods that read take the name of their option or value, and throw `SearchError`. */
 export class Arguments {
   readonly #words: readonly string[];
   #position = 0;
@@ -75,7 +76,7 @@ export class Arguments {
   /** A decimal number. */
   number(option: string): number {
     const text = this.text(option);
-    if (!NUMBER.test(text)) throw badArguments(option, MALFORMED);
+    if (!DECIMAL.test(text)) throw badArguments(option, MALFORMED);
     return Number(text);
   }
 
@@ -84,6 +85,38 @@ export class Arguments {
     const count = this.integer(option);
     if (count > this.remaining) throw badArguments(option, MISSING);
     return this.#words.slice(this.#position, this.#position += count);
+  }
+
+  /** Reads the next argument if it is one of these words, and returns it as given here. */
+  take<Word extends string>(...words: readonly Word[]): Word | undefined {
+    return words.find((word) => this.accept(lowerCase(word)));
+  }
+
+  oneOf<Word extends string>(subject: string, ...words: readonly Word[]): Word {
+    const word = this.take(...words);
+    if (word !== undefined) return word;
+    this.text(subject);
+    throw badArguments(subject, "Unknown argument");
+  }
+
+  /** The value of an option, with the error that the options of fields have. */
+  required(option: string): string {
+    if (this.isAtEnd) throw new SearchError(`${option} requires an argument`);
+    return this.text(option);
+  }
+
+  /** An integer from 1 to `max`. */
+  positive(subject: string, max = 2 ** 31 - 1): number {
+    const value = this.integer(subject, 1);
+    if (value > max) throw badArguments(subject, OUT_OF_RANGE);
+    return value;
+  }
+
+  /** A finite number that is not negative. */
+  magnitude(subject: string): number {
+    const value = this.number(subject);
+    if (value >= 0 && value < Infinity) return value;
+    throw badArguments(subject, OUT_OF_RANGE);
   }
 
   /** The error for the next argument, which is no option of `owner`. */

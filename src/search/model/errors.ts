@@ -60,3 +60,10 @@ export function noSuchIndex(name: string): SearchError {
     "INDEX_NOT_FOUND",
   );
 }
+
+export function duplicateProperty(name: string): SearchError {
+  return new SearchError(
+    `Property \`${name}\` specified more than once`,
+    "FIELD_DUP",
+  );
+}

@@ -43,8 +43,8 @@ export interface AndNode extends NodeBase {
   readonly kind: "and";
   readonly children: readonly QueryNode[];
   /** The most other words between the children's; undefined for any number. */
-  readonly slop: number | undefined;
-  readonly isInOrder: boolean;
+  readonly slop?: number | undefined;
+  readonly isInOrder?: boolean;
 }
 
 export interface OrNode extends NodeBase {
@@ -147,12 +147,12 @@ export type QueryNode =
 /** `=>[KNN …]`: the nearest among the documents that match the rest of the query. */
 export interface Knn extends VectorQuery {
   readonly k: number;
-  readonly efRuntime: number | undefined;
+  readonly efRuntime?: number | undefined;
   readonly hybridPolicy: "ADHOC_BF" | "BATCHES" | undefined;
-  readonly batchSize: number | undefined;
+  readonly batchSize?: number | undefined;
 }
 
 export interface Query {
   readonly root: QueryNode;
-  readonly knn: Knn | undefined;
+  readonly knn?: Knn | undefined;
 }

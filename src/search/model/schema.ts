@@ -1,5 +1,8 @@
 /** The definition of an index. All strings are byte strings. */
 
+/** A value that is being filled in. */
+export type Draft<Value> = { -readonly [Name in keyof Value]: Value[Name] };
+
 /** The properties of every field. */
 interface FieldBase {
   /** The field's position in `Schema.fields`, which never changes. */
@@ -75,6 +78,11 @@ export interface VectorField extends FieldBase {
   readonly efConstruction: number;
   readonly efRuntime: number;
   readonly epsilon: number;
+}
+
+/** The length of one vector of a field. */
+export function vectorBytesOf(field: VectorField): number {
+  return field.dimension * COMPONENT_BYTES[field.component];
 }
 
 /** The parameters of `SVS-VAMANA` as `FT.INFO` shows them. */

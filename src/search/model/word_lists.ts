@@ -32,10 +32,9 @@ export class WordList {
     const table = isLatest ? this.table : this.#copy();
     let { size, bytes, digest } = this;
     for (const word of words) {
-      const entries = table.entries.get(word) ?? [];
+      const entries = table.entries.getOrInsert(word, []);
       if (entries.some(([other]) => other === value)) continue;
       if (entries.push([value, table.count++]) === 1) size++;
-      table.entries.set(word, entries);
       bytes += word.length + value.length;
       digest = (digest + digestOf([word, value])) % DIGESTS;
     }

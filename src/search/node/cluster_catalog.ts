@@ -14,7 +14,6 @@ import {
   isEmpty,
 } from "../catalog/catalog.ts";
 import { checkSize, dropIndex } from "../catalog/changes.ts";
-import { isClientError } from "../catalog/errors.ts";
 import { CLUSTER_CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { SearchError } from "../model/errors.ts";
 import { CatalogHistory } from "./catalog_history.ts";
@@ -26,6 +25,7 @@ import type { Server } from "../../server/server.ts";
 import { within } from "../../base/sleep.ts";
 import type { CatalogDocument } from "../../cluster/catalog/node/parts.ts";
 import { type Item, SEARCH_ID } from "../../cluster/catalog/entries.ts";
+import { ClientError } from "../../base/client_error.ts";
 
 /** A client waits so long for the store. */
 const STORE_MS_MAX = 30_000;
@@ -105,7 +105,7 @@ export class ClusterCatalog implements CatalogDocument {
     try {
       await this.#update(edit);
     } catch (error) {
-      if (!isClientError(error)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       this.#server.log.cluster.warning(
         `Cannot write the search catalog: ${error.message}`,
       );

@@ -37,12 +37,13 @@ export async function deleteKeysInSlices(
 ): Promise<void> {
   const keys = index.engine.keys();
   // Merges would rewrite segments that are about to be dropped.
-  const resumes = index.engines.map((engine) => engine.pauseMerges());
+  const mergers = index.engines.map(({ merger }) => merger);
+  for (const merger of mergers) merger.pauseCount++;
   try {
     await deleteAll(services, db, keys, exists);
   } finally {
     keys.return(undefined);
-    for (const resume of resumes) resume();
+    for (const merger of mergers) merger.pauseCount--;
   }
 }
 

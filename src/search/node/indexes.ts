@@ -199,11 +199,12 @@ export class Indexes implements IndexHost {
     const engines = this.all.flatMap(({ engines }) => engines);
     return {
       segments: engines.reduce((sum, one) => sum + one.segmentCount, 0),
-      merges: engines.reduce((sum, one) => sum + one.mergeCount, 0),
+      merges: engines.reduce((sum, one) => sum + one.merger.mergeCount, 0),
       fetches: this.#pool?.fetchCount ?? 0,
     };
   }
 
+  /** The documents of the merges that are running or waiting to start. O(indexes). */
   get mergeDebt(): number {
     let debt = 0;
     for (const index of this.#live.values()) debt += index.mergeDebt;

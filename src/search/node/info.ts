@@ -15,7 +15,8 @@ function sum<Item>(items: readonly Item[], of: (item: Item) => number): number {
   return items.reduce((total, item) => total + of(item), 0);
 }
 
-function ownFigures({ buildingCount, segmentFigures }: Search): Figures {
+function ownFigures({ indexes }: Search): Figures {
+  const { buildingCount, segmentFigures } = indexes;
   return {
     indexes_building: buildingCount,
     segments: segmentFigures.segments,
@@ -24,11 +25,14 @@ function ownFigures({ buildingCount, segmentFigures }: Search): Figures {
   };
 }
 
-function indexFigures({ buildingCount, indexes }: Search): Figures {
+function indexFigures({ indexes: { all, buildingCount } }: Search): Figures {
   return {
-    number_of_indexes: indexes.length,
+    number_of_indexes: all.length,
     number_of_active_indexes_indexing: buildingCount,
-    total_num_docs_in_indexes: sum(indexes, (one) => one.engine.documentCount),
+    total_num_docs_in_indexes: sum(
+      all,
+      (one) => one.engine.documentCount,
+    ),
   };
 }
 
@@ -50,12 +54,11 @@ function traitsOf(field: Field): Record<string, boolean> {
   };
 }
 
-function fieldFigures({ indexes, indexedFieldCounts }: Search): Figures {
+function fieldFigures({ indexes }: Search): Figures {
   const types = new Map<string, Record<string, number>>();
-  for (const { schema, failures } of indexes) {
+  for (const { schema, failures } of indexes.all) {
     for (const field of schema.fields) {
-      const counts = types.get(field.type) ?? {};
-      types.set(field.type, counts);
+      const counts = types.getOrInsert(field.type, {});
       const own = {
         ...traitsOf(field),
         IndexErrors: failures[field.position][0],
@@ -71,14 +74,15 @@ function fieldFigures({ indexes, indexedFieldCounts }: Search): Figures {
       .filter(([name, count]) => count > 0 || name === "IndexErrors")
       .map((pair) => pair.join("=")).join();
   }
-  for (const [type, count] of Object.entries(indexedFieldCounts)) {
+  for (const [type, count] of Object.entries(indexes.fieldCounts)) {
     figures[`total_indexing_ops_${type}_fields`] = count;
   }
   return figures;
 }
 
 function memoryFigures({ indexes }: Search, { keyspace }: Services): Figures {
-  const sizes = indexes.map(({ engine }) => engine.sizes());
+  const { all } = indexes;
+  const sizes = all.map(({ engine }) => engine.sizes());
   const totals = sizes.map((one) =>
     one.postingBytes + one.documentBytes + one.columnBytes + one.vectorBytes
   );
@@ -93,17 +97,19 @@ function memoryFigures({ indexes }: Search, { keyspace }: Services): Figures {
     ),
     ...both("smallest_memory_index", totals.length && Math.min(...totals)),
     ...both("largest_memory_index", Math.max(0, ...totals)),
-    total_indexing_time: sum(indexes, (one) => one.indexingMs),
+    total_indexing_time: sum(all, (one) => one.indexingMs),
     used_memory_vector_index: sum(sizes, (one) => one.vectorBytes),
   };
 }
 
-function collectionFigures({ indexes }: Search): Figures {
-  const sizes = indexes.map(({ engine }) => engine.sizes());
+function collectionFigures({ indexes: { all } }: Search): Figures {
+  const sizes = all.map(({ engine }) => engine.sizes());
   return {
     gc_bytes_collected: sum(sizes, (one) => one.collectedBytes),
     gc_total_cycles: sum(sizes, (one) => one.collectionCount),
-    gc_total_ms_run: Math.round(sum(indexes, (one) => one.collected.totalMs)),
+    gc_total_ms_run: Math.round(
+      sum(all, (one) => one.collected.totalMs),
+    ),
     gc_total_docs_not_collected: sum(
       sizes,
       (one) => one.maxDocumentNumber - one.documentCount,
@@ -129,19 +135,22 @@ function problemFigures(role: string, { errors, warnings }: Problems): Figures {
   );
 }
 
-function failureFigures({ indexes, activity }: Search): Figures {
+function failureFigures({ indexes: { all }, activity }: Search): Figures {
   const countOf = ({ failures }: LiveIndex): number => failures.at(-1)![0];
   return {
-    errors_indexing_failures: sum(indexes, countOf),
-    errors_for_index_with_max_failures: Math.max(0, ...indexes.map(countOf)),
+    errors_indexing_failures: sum(all, countOf),
+    errors_for_index_with_max_failures: Math.max(
+      0,
+      ...all.map(countOf),
+    ),
     ...problemFigures("shard", activity.shard),
   };
 }
 
-function dialectFigures({ indexes }: Search): Figures {
+function dialectFigures({ indexes: { all } }: Search): Figures {
   return Object.fromEntries([1, 2, 3, 4].map((n) => [
     `dialect_${n}`,
-    Number(indexes.some(({ usedDialects }) => usedDialects.has(n))),
+    Number(all.some(({ usedDialects }) => usedDialects.has(n))),
   ]));
 }
 

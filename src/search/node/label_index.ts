@@ -44,13 +44,7 @@ function nodeOf(filter: readonly Matcher[]): QueryNode {
     const child = anyTagOf(tagsOf(matcher));
     return matcher.isNegated ? { kind: "not", child, weight: 1 } : child;
   });
-  return {
-    kind: "and",
-    children,
-    weight: 1,
-    slop: undefined,
-    isInOrder: false,
-  };
+  return { kind: "and", children, weight: 1 };
 }
 
 export class SegmentedLabelIndex implements LabelIndex {
@@ -69,7 +63,7 @@ export class SegmentedLabelIndex implements LabelIndex {
   }
 
   get mergeDebt(): number {
-    return this.engine?.mergeDebt ?? 0;
+    return this.engine?.merger.debt ?? 0;
   }
 
   set(key: string, labels: readonly Label[], mayExpire: boolean): void {
@@ -79,7 +73,7 @@ export class SegmentedLabelIndex implements LabelIndex {
       const tags = labels.flatMap((
         [name, value],
       ) => [tagOf(name), tagOf(name, value)]);
-      this.engine ??= new Index(host.pool, { fields: [PLAIN_TAGS] }, () => []);
+      this.engine ??= new Index(host.pool, { fields: [PLAIN_TAGS] });
       this.engine.put(
         key,
         documentOfTags(tags, mayExpire ? EXPIRING_SCORE : 1),
@@ -143,9 +137,7 @@ export class SegmentedLabelIndex implements LabelIndex {
     const { engine } = this;
     const found: IndexedSeries[] = [];
     if (engine === undefined) return found;
-    const matches = engine.matches({ root, knn: undefined }, {
-      scorer: "DOCSCORE",
-    });
+    const matches = engine.matches({ root }, { scorer: "DOCSCORE" });
     try {
       for (let hits; (hits = yield* matches.next()).length > 0;) {
         for (const { key, score } of hits) {

@@ -20,7 +20,6 @@ import { OutOfMemory } from "../../keyspace/mod.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import { definingCommands, type IndexDefinition } from "../catalog/catalog.ts";
 import { DocumentReader, type StoredDocument } from "../catalog/documents.ts";
-import { isClientError } from "../catalog/errors.ts";
 import { ExpiryQueue } from "../catalog/expiry_queue.ts";
 import { compileFilter, type IndexFilter } from "../catalog/index_filter.ts";
 import {
@@ -42,6 +41,7 @@ import {
   type ValueReader,
 } from "../text/mod.ts";
 import { WriteStamps } from "./write_stamps.ts";
+import { ClientError } from "../../base/client_error.ts";
 
 /** As in RediSearch, only this database has indexes. */
 export const INDEXED_DB = 0;
@@ -63,8 +63,15 @@ export function noFieldCounts(): FieldCounts {
   return { tag: 0, numeric: 0, geo: 0, geoshape: 0, vector: 0 };
 }
 
+function filledCount(
+  fields: readonly { values: ArrayLike<unknown> }[],
+): number {
+  return fields.reduce((sum, { values }) => sum + Math.sign(values.length), 0);
+}
+
 function isIdle(engine: Index | undefined): boolean {
-  return engine === undefined || engine.isSettled("light") && !engine.isCorrupt;
+  return engine === undefined ||
+    engine.merger.isSettled("light") && !engine.isCorrupt;
 }
 
 /** The state that the indexes of a server share. */
@@ -183,7 +190,7 @@ export class LiveIndex implements KeyObserver {
   }
 
   get mergeDebt(): number {
-    return this.engine.mergeDebt + (this.#expiries.index?.mergeDebt ?? 0);
+    return this.engine.merger.debt + (this.#expiries.index?.merger.debt ?? 0);
   }
 
   /** One step of background work: merging, or starting over after corruption. True if there is more. */
@@ -202,7 +209,7 @@ export class LiveIndex implements KeyObserver {
       return true;
     }
     const startMs = clock.monotonicMs();
-    const { fillCount } = this.engine;
+    const { fillCount } = this.engine.merger;
     if (fillCount > this.#fillCount) this.#heavyUntilMs = startMs + HEAVY_MS;
     this.#fillCount = fillCount;
     const writes = startMs < this.#heavyUntilMs ? "heavy" : "light";
@@ -293,7 +300,7 @@ export class LiveIndex implements KeyObserver {
         this.#putChanged(key, entry, standIns, read);
       }
     } catch (error) {
-      if (!isClientError(error)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       this.engine.remove(key);
       this.#noteFailure(key, error);
     }
@@ -329,18 +336,10 @@ export class LiveIndex implements KeyObserver {
     );
     this.engine.put(key, document, digest);
     const counts = this.#host.fieldCounts;
-    for (const { values } of document.tags) {
-      counts.tag += Math.sign(values.length);
-    }
-    for (const { values } of document.numbers) {
-      counts.numeric += Math.sign(values.length);
-    }
-    for (const { values } of document.points) {
-      counts.geo += Math.sign(values.length);
-    }
-    for (const { values } of document.vectors) {
-      counts.vector += Math.sign(values.length);
-    }
+    counts.tag += filledCount(document.tags);
+    counts.numeric += filledCount(document.numbers);
+    counts.geo += filledCount(document.points);
+    counts.vector += filledCount(document.vectors);
     counts.geoshape += document.shapes?.length ?? 0;
   }
 

@@ -9,11 +9,11 @@ import type { CommandEntry } from "../../framework/entries.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import type { TextArguments } from "../../framework/spec.ts";
 import { type Catalog, findIndex, STRING_BYTES } from "../catalog/catalog.ts";
-import { isClientError } from "../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../catalog/limits.ts";
 import { parseSchema } from "../catalog/parse_schema.ts";
 import { SearchError } from "../model/errors.ts";
 import type { Schema } from "../model/schema.ts";
+import { ClientError } from "../../base/client_error.ts";
 
 /**
  * Reads the arguments, and returns the function that looks them up in a catalog. An index
@@ -92,7 +92,7 @@ function definedSchema(args: TextArguments): Schema | undefined {
   try {
     return parseSchema(words).schema;
   } catch (error) {
-    if (isClientError(error)) return undefined;
+    if (error instanceof ClientError) return undefined;
     throw error;
   }
 }

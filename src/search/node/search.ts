@@ -27,19 +27,13 @@ import { SEARCH_OPTIONS, type SearchOptions } from "../catalog/options.ts";
 import { importModuleData } from "../catalog/redisearch_rdb.ts";
 import type { MatchOptions, ReadableKeys } from "../engine/mod.ts";
 import { noSuchIndex, SearchError } from "../model/errors.ts";
-import type { WordList } from "../model/word_lists.ts";
 import type { Work } from "../../base/work.ts";
 import { Activity } from "./activity.ts";
 import { type CatalogChange, ClusterCatalog } from "./cluster_catalog.ts";
 import { deleteKeys, deleteKeysInSlices, hasManyKeys } from "./delete_keys.ts";
 import { loadEngineCode, loadIndexCode } from "./index_code.ts";
 import { Indexes } from "./indexes.ts";
-import {
-  type FieldCounts,
-  INDEXED_DB,
-  type LiveIndex,
-  noFieldCounts,
-} from "./live_index.ts";
+import { INDEXED_DB, type LiveIndex, noFieldCounts } from "./live_index.ts";
 import { prefixFinder } from "./prefix_uses.ts";
 import { TemporaryIndexes } from "./temporary_indexes.ts";
 import { WorkDriver, type WorkOptions } from "./work_driver.ts";
@@ -61,8 +55,8 @@ export class Search implements CatalogKeeper {
   activity: Activity = new Activity();
   /** The memory of running queries and of cursors. */
   readonly memory: MemoryPool;
+  readonly indexes: Indexes;
   readonly #server: Server;
-  readonly #indexes: Indexes;
   readonly #temporary: TemporaryIndexes;
   /** Both are present in a node of a cluster. */
   #shared: ClusterCatalog | undefined = undefined;
@@ -75,7 +69,7 @@ export class Search implements CatalogKeeper {
       server.keyspace.queries,
       () => server.transient.queryBytesMax,
     );
-    const indexes = this.#indexes = new Indexes(server);
+    const indexes = this.indexes = new Indexes(server);
     this.#temporary = new TemporaryIndexes(indexes);
     const labels = server.get(LabelIndexes);
     labels.loadCode = () => void loadEngineCode(server);
@@ -87,7 +81,7 @@ export class Search implements CatalogKeeper {
     this.#shards = node.queries;
     node.catalog.document = this.#shared = new ClusterCatalog(
       node,
-      this.#indexes,
+      this.indexes,
     );
     this.#temporary.joinCluster(node, this.#shared);
     this.#shared.adopt();
@@ -98,43 +92,21 @@ export class Search implements CatalogKeeper {
   }
 
   get catalog(): Catalog {
-    return this.#indexes.catalog;
-  }
-
-  /** The number of indexes whose backfill is under way. */
-  get buildingCount(): number {
-    return this.#indexes.buildingCount;
-  }
-
-  get indexes(): LiveIndex[] {
-    return this.#indexes.all;
-  }
-
-  get indexedFieldCounts(): Readonly<FieldCounts> {
-    return this.#indexes.fieldCounts;
+    return this.indexes.catalog;
   }
 
   resetStatistics(): void {
     this.activity = new Activity();
-    this.#indexes.fieldCounts = noFieldCounts();
-  }
-
-  get segmentFigures(): Indexes["segmentFigures"] {
-    return this.#indexes.segmentFigures;
+    this.indexes.fieldCounts = noFieldCounts();
   }
 
   get heap(): DecayingHeap | undefined {
-    return this.#indexes.heap;
+    return this.indexes.heap;
   }
 
   /** Whether a replica has to know the `FT.*` commands. */
   get isReplicated(): boolean {
-    return this.#shared === undefined && !isEmpty(this.#indexes.latest);
-  }
-
-  /** The documents of the merges that are running or waiting to start. O(indexes). */
-  get mergeDebt(): number {
-    return this.#indexes.mergeDebt;
+    return this.#shared === undefined && !isEmpty(this.indexes.latest);
   }
 
   /** A time slice of the cron; true while there is more. */
@@ -143,7 +115,7 @@ export class Search implements CatalogKeeper {
     // Data may have taken the memory that was free when the cursors were opened.
     while (this.memory.isExceeded && this.cursors.deleteLargest());
     this.#temporary.work();
-    return this.#indexes.work(isTimeUp);
+    return this.indexes.work(isTimeUp);
   }
 
   // ----------------------------------------------------------------- queries
@@ -159,7 +131,7 @@ export class Search implements CatalogKeeper {
       throw new SearchError("Cannot use index on db != 0", null);
     }
     this.#server.observers.drain();
-    const index = this.#indexes.find(name);
+    const index = this.indexes.find(name);
     if (index !== undefined) index.useCount++;
     return index;
   }
@@ -188,10 +160,6 @@ export class Search implements CatalogKeeper {
       untilMs,
       nowMs,
     ) ?? [];
-  }
-
-  dictionary(name: string): WordList | undefined {
-    return this.catalog.dictionaries.get(name);
   }
 
   /** The key prefixes of the indexes that a call names. */
@@ -274,11 +242,11 @@ export class Search implements CatalogKeeper {
     // A cluster's catalog is that of its store, whatever a node's log says.
     if (this.#shared?.isKnown) return call.reply.ok();
     const name = change.deletesKeysOf;
-    const index = name === undefined ? undefined : this.#indexes.find(name);
+    const index = name === undefined ? undefined : this.indexes.find(name);
     if (index === undefined || !hasManyKeys(call, index)) {
       return this.#changeNow(call, change);
     }
-    const exists = (): boolean => this.#indexes.find(name!) === index;
+    const exists = (): boolean => this.indexes.find(name!) === index;
     const { db, services } = call;
     const finish = withClientErrors((last: Call) =>
       this.#changeNow(last, change)
@@ -296,7 +264,7 @@ export class Search implements CatalogKeeper {
   /** Changes the catalog as a part of a write, which is propagated as it was sent. Throws `SearchError` and `OutOfMemory`. */
   amend(edit: (catalog: Catalog) => Catalog, refusal: string): void {
     if (this.#shared !== undefined) throw new SearchError(refusal, "ADD_ARGS");
-    this.#indexes.change(edit(this.catalog), false);
+    this.indexes.change(edit(this.catalog), false);
   }
 
   #changeNow(call: Call, change: CatalogChange): void {
@@ -306,9 +274,9 @@ export class Search implements CatalogKeeper {
     // A Redis may lack the module, and would discard a transaction with an unknown command.
     call.translate(NOTHING);
     if (change.deletesKeysOf !== undefined) {
-      deleteKeys(call, this.#indexes.find(change.deletesKeysOf)!);
+      deleteKeys(call, this.indexes.find(change.deletesKeysOf)!);
     }
-    this.#indexes.change(after, !change.skipsScan);
+    this.indexes.change(after, !change.skipsScan);
     if (call.isRewritten) call.rewrite(["FT.DROPINDEX", change.deletesKeysOf!]);
     call.addDirty(1);
     const { log, replication } = call.services;
@@ -330,13 +298,13 @@ export class Search implements CatalogKeeper {
   // ------------------------------------------------------ saving and loading
 
   clear(): void {
-    if (!this.#shared?.isKnown) this.#indexes.adopt(EMPTY_CATALOG);
+    if (!this.#shared?.isKnown) this.indexes.adopt(EMPTY_CATALOG);
   }
 
   save(): Uint8Array {
     const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
     return toBytes(
-      catalogCommands(this.#indexes.latest)
+      catalogCommands(this.indexes.latest)
         .map((words) => `*${words.length}\r\n${words.map(bulk).join("")}`)
         .join(""),
     );
@@ -378,6 +346,6 @@ export class Search implements CatalogKeeper {
       warn("The saved search index definitions are corrupt; create them again");
     }
     const all = [...own ?? [], ...imported];
-    if (all.length > 0) this.#indexes.adopt(this.#indexes.parse(all));
+    if (all.length > 0) this.indexes.adopt(this.indexes.parse(all));
   }
 }

@@ -7,11 +7,11 @@ import type {
   Ending,
   SlicedWork,
 } from "../../server/clients/sliced_command.ts";
-import { isClientError, withSearchErrors } from "../catalog/errors.ts";
 import type { Work } from "../../base/work.ts";
 import { checkComplete, checkNoFailure } from "./completeness.ts";
 import type { Services } from "../../framework/services.ts";
 import type { LiveIndex } from "./live_index.ts";
+import { ClientError, withClientErrors } from "../../base/client_error.ts";
 
 /** How long a query that may return partial results waits for a backfill. */
 const BACKFILL_WAIT_MS = 100;
@@ -96,7 +96,7 @@ export class WorkDriver<Result> implements SlicedWork {
 
   slice(): Ending | undefined {
     const ending = this.#slice();
-    return ending && withSearchErrors(ending);
+    return ending && withClientErrors(ending);
   }
 
   #slice(): Ending | undefined {
@@ -118,7 +118,7 @@ export class WorkDriver<Result> implements SlicedWork {
         if (nowMs >= sliceEndMs) return undefined;
       }
     } catch (error) {
-      if (!isClientError(error)) throw error;
+      if (!(error instanceof ClientError)) throw error;
       return () => {
         throw error;
       };

@@ -174,17 +174,9 @@ export class Lexer {
       let { opener } = previous;
       if (kind === "[" || kind === "{") opener = kind;
       else if (kind === "]" || kind === "}") opener = undefined;
-      if (isParameter) {
-        return { kind, text: text.slice(1), offset, isParameter, opener };
-      }
       const isSymbol = kind.length <= 2;
-      return {
-        kind,
-        text: isSymbol ? previous.text : text,
-        offset,
-        isParameter,
-        opener,
-      };
+      const own = isParameter ? text.slice(1) : isSymbol ? previous.text : text;
+      return { kind, text: own, offset, isParameter, opener };
     }
     return { ...previous, kind: "end" };
   }

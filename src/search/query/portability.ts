@@ -1,6 +1,6 @@
 /** The queries that Redis 8.8 refuses and AiKv answers, unless `search-strict` is on. */
 
-import { SearchError } from "../model/errors.ts";
+import { duplicateProperty, SearchError } from "../model/errors.ts";
 import { type Field, omits, type TextField } from "../model/schema.ts";
 import { stopWordsOf } from "../text/stop_words.ts";
 import type { QueryOptions, QuerySyntax, Syntax } from "./syntax.ts";
@@ -77,12 +77,7 @@ export function checkPortable(
         "INDEX_EXISTS",
       );
     }
-    if (distances.has(name)) {
-      throw new SearchError(
-        `Property \`${name}\` specified more than once`,
-        "FIELD_DUP",
-      );
-    }
+    if (distances.has(name)) throw duplicateProperty(name);
     distances.add(name);
   }
 }

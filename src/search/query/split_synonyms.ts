@@ -20,13 +20,10 @@ interface Group {
 const cache = new WeakMap<Synonyms, Map<string, Group>>();
 
 function groupsOf(synonyms: Synonyms): Map<string, Group> {
-  let groups = cache.get(synonyms);
-  if (groups !== undefined) return groups;
-  cache.set(synonyms, groups = new Map());
+  const groups = new Map<string, Group>();
   for (const [member, ids] of synonyms) {
     for (const id of ids) {
-      if (!groups.has(id)) groups.set(id, { members: [] });
-      groups.get(id)!.members.push(member);
+      groups.getOrInsert(id, { members: [] }).members.push(member);
     }
   }
   return groups;
@@ -49,7 +46,7 @@ export class SplitSynonyms {
   phrasesFor(text: string): Phrase[] {
     const phrases = new Map<string, Phrase>();
     for (const id of this.synonyms.get(text) ?? []) {
-      const group = groupsOf(this.synonyms).get(id)!;
+      const group = cache.getOrInsertComputed(this.synonyms, groupsOf).get(id)!;
       group.phrases ??= group.members
         .map((member) => wordsOfRun(member, this.language))
         .filter(({ length }) => length > 1);

@@ -5,13 +5,14 @@ import { toBytes, trimAscii } from "../../base/byte_string.ts";
 import type { FieldValue } from "../../types/fields.ts";
 import { validShape } from "../geometry/shape.ts";
 import { type ErrorCode, SearchError } from "../model/errors.ts";
-import type {
-  Field,
-  ShapeField,
-  TagField,
-  VectorField,
+import {
+  type Field,
+  type ShapeField,
+  type TagField,
+  vectorBytesOf,
+  type VectorField,
 } from "../model/schema.ts";
-import { componentBytes, DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
+import { DOCUMENT_VECTORS_MAX } from "../vector/mod.ts";
 import { INDEXED_BYTES_MAX, INDEXED_ITEMS_MAX } from "./limits.ts";
 import { parseNumber } from "./numbers.ts";
 import { foldCase } from "../../base/words.ts";
@@ -51,11 +52,6 @@ export class DocumentSize {
       `The document has more than ${INDEXED_ITEMS_MAX} terms and values`;
     throw new IndexingFailure(field, reason);
   }
-}
-
-/** The length of one vector of a field. */
-export function vectorBytesOf(field: VectorField): number {
-  return field.dimension * componentBytes(field);
 }
 
 function wrongJsonType(field: Field, value: FieldValue): IndexingFailure {
@@ -236,7 +232,7 @@ function vectorFromArray(field: VectorField, array: FieldValue): Uint8Array {
       "VECTOR_LEN_BAD",
     );
   }
-  const isInteger = componentBytes(field) === 1;
+  const isInteger = field.component.endsWith("INT8");
   const least = field.component === "INT8" ? -128 : 0;
   const invalid = array.findIndex((item) =>
     typeof item !== "number" ||

@@ -53,8 +53,7 @@ export class Highlighter {
     for (const node of termNodesOf(query.root)) {
       const { kind, text } = node.pattern;
       if (kind !== "exact") this.#patterns.push(node);
-      else if (this.#exact.has(text)) this.#exact.get(text)!.push(node);
-      else this.#exact.set(text, [node]);
+      else this.#exact.getOrInsert(text, []).push(node);
     }
     if (this.#patterns.length > HIGHLIGHTED_PATTERNS_MAX) {
       throw new SearchError(

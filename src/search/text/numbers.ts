@@ -1,6 +1,7 @@
 /** Numbers in field values and in the parameters of queries. */
 
-const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
+import { DECIMAL } from "../model/arguments.ts";
+
 const INFINITY = /^[+-]?inf(?:inity)?$/i;
 
 /** Parses a decimal number or an infinity. Overflow is refused, as in Redis. */

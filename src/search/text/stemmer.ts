@@ -73,10 +73,8 @@ export function isLanguage(name: string): boolean {
 }
 
 export function stemmerOf(language: string): Stemmer {
-  let stemmer = stemmers.get(language);
-  if (!stemmer) {
+  return stemmers.getOrInsertComputed(language, () => {
     assert(isLanguage(language), `No stemmer for ${language}`);
-    stemmers.set(language, stemmer = new Stemmer(ALGORITHMS[language]));
-  }
-  return stemmer;
+    return new Stemmer(ALGORITHMS[language]);
+  });
 }

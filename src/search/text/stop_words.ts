@@ -37,9 +37,8 @@ const customSets = new WeakMap<readonly string[], StopWords>();
 
 export function stopWordsOf({ stopWords }: Schema): StopWords {
   if (stopWords === undefined) return DEFAULT_STOP_WORDS;
-  let set = customSets.get(stopWords);
-  if (!set) {
-    customSets.set(stopWords, set = new StopWords(stopWords.map(foldCase)));
-  }
-  return set;
+  return customSets.getOrInsertComputed(
+    stopWords,
+    (words) => new StopWords(words.map(foldCase)),
+  );
 }

@@ -3,8 +3,8 @@
 import type { SearchCore } from "../../core/mod.ts";
 import { OutOfMemory } from "../../keyspace/mod.ts";
 import {
-  COMPONENT_BYTES,
   COMPONENTS,
+  vectorBytesOf,
   type VectorField,
 } from "../model/schema.ts";
 
@@ -14,10 +14,6 @@ const CANDIDATE_BYTES = 8;
 const LINK_BYTES = 4;
 /** An insertion does not yield, so it considers no more candidates than this. */
 const EF_CONSTRUCTION_MAX = 4096;
-
-export function componentBytes(field: Pick<VectorField, "component">): number {
-  return COMPONENT_BYTES[field.component];
-}
 
 /** A distance in the precision of a field. */
 export function rounded(field: VectorField, distance: number): number {
@@ -216,7 +212,7 @@ export class Codes {
   }
 
   #input(vector: Uint8Array): void {
-    if (vector.length !== this.field.dimension * componentBytes(this.field)) {
+    if (vector.length !== vectorBytesOf(this.field)) {
       throw new Error(`a vector of ${vector.length} bytes reached the index`);
     }
     this.core.u8.set(vector, this.core.x.vectorsInput(this.pointer) >>> 0);

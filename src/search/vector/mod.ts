@@ -1,6 +1,6 @@
 /** Indexes of vector fields: FLAT and HNSW (decision 0079). */
 
-export { Codes, componentBytes } from "./codes.ts";
+export { Codes } from "./codes.ts";
 export { DocumentSet, type Filter } from "./filter.ts";
 export {
   checkNeighborCount,

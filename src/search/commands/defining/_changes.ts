@@ -1,4 +1,4 @@
-/** The common parts of the commands that change the catalog. */
+/** The common parts of the commands that change or read the catalog. */
 
 import { decodeText } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
@@ -6,10 +6,10 @@ import type { CommandSpec, Handler } from "../../../framework/spec.ts";
 import { type Catalog, STRING_BYTES } from "../../catalog/catalog.ts";
 import { type Change, tooLarge } from "../../catalog/changes.ts";
 import { selectorsOf } from "../../catalog/documents.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { CATALOG_BYTES_MAX } from "../../catalog/limits.ts";
 import { SearchError } from "../../model/errors.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
 
 /** The arguments behind the command's name. Throws `SearchError` if no catalog could hold them. */
 export function argumentsOf(call: Call): string[] {
@@ -21,7 +21,7 @@ export function argumentsOf(call: Call): string[] {
 
 /** The handler that applies a change and replies `OK`. */
 export function applying(change: Change): Handler {
-  return withSearchErrors((call: Call) => {
+  return withClientErrors((call: Call) => {
     const search = call.services.get(Search);
     const args = argumentsOf(call);
     const { isPropagated } = call;
@@ -51,6 +51,11 @@ function checkNewPaths(before: Catalog, after: Catalog): void {
   }
 }
 
+export function replySet({ reply }: Call, texts: readonly string[]): void {
+  reply.set(texts.length);
+  for (const text of texts) reply.text(text);
+}
+
 /** The traits of a command that adds to the catalog. */
 export const ADDING = {
   group: "search",
@@ -70,4 +75,10 @@ export const READING = {
   group: "search",
   traits: { scope: "cluster" },
   flags: ["readonly"],
+} as const satisfies Partial<CommandSpec>;
+
+/** The traits of one that a user who may read a part of an index may run. */
+export const QUERYING = {
+  ...READING,
+  indexUse: () => "query",
 } as const satisfies Partial<CommandSpec>;

@@ -11,7 +11,7 @@ import { Search } from "../../node/search.ts";
 /** `FT.INFO` advances a backfill for this long, so that a small index is complete at once. */
 const BACKFILL_MS = 5;
 
-const EVERYTHING: Query = { root: { kind: "all", weight: 1 }, knn: undefined };
+const EVERYTHING: Query = { root: { kind: "all", weight: 1 } };
 const HIDDEN: Failures = [0, "Hidden: the user may not read all keys", "N/A"];
 
 /** Plain data, which travels as JSON. */

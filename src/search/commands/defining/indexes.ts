@@ -19,11 +19,11 @@ import {
   dropIndex,
   needDropped,
 } from "../../catalog/changes.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import { OMISSIONS } from "../../model/schema.ts";
 import { ADDING, applying, REMOVING } from "./_changes.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
 
 const FIELDS = block("field", [
   string("identifier"),
@@ -103,7 +103,7 @@ export const ftDropindex: CommandSpec = {
   arguments: [string("index"), token("dd", "DD", OPTIONAL)],
   indexUse: (args) =>
     args.length > 2 && args.equals(2, "dd") ? "delete" : "read",
-  handler: withSearchErrors((call: Call) => drop(call, hasOption(call, "dd"))),
+  handler: withClientErrors((call: Call) => drop(call, hasOption(call, "dd"))),
 };
 
 /** The second is the form that RediSearch replicates. */
@@ -123,7 +123,7 @@ export const ftDrop: CommandSpec = {
     args.length > 2 && KEEPING.some((word) => args.equals(2, word))
       ? "read"
       : "delete",
-  handler: withSearchErrors((call: Call) =>
+  handler: withClientErrors((call: Call) =>
     drop(call, !hasOption(call, ...KEEPING))
   ),
 };

@@ -4,15 +4,15 @@ import type { Call } from "../../../framework/call.ts";
 import { type CommandSpec, string } from "../../../framework/spec.ts";
 import { catalogCommands } from "../../catalog/catalog.ts";
 import { UNKNOWN_TO_INFO } from "../../catalog/changes.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import type { TagField } from "../../model/schema.ts";
 import type { Work } from "../../../base/work.ts";
-import { READING } from "./_changes.ts";
+import { QUERYING, READING, replySet } from "./_changes.ts";
 import { type Figures, mergedFigures, withFigures } from "./_figures.ts";
 import { replyInfo } from "./_info_reply.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
 
 /** `FT._LIST` */
 export const ftList: CommandSpec = {
@@ -23,11 +23,8 @@ export const ftList: CommandSpec = {
   complexity: "O(N) for N indexes",
   arity: 1,
   acl: ["admin"],
-  handler: ({ reply, services }) => {
-    const { catalog } = services.get(Search);
-    reply.set(catalog.indexes.size);
-    for (const name of catalog.indexes.keys()) reply.text(name);
-  },
+  handler: (call) =>
+    replySet(call, [...call.services.get(Search).catalog.indexes.keys()]),
 };
 
 /** `FT._DUMP` */
@@ -50,15 +47,14 @@ export const ftDump: CommandSpec = {
 
 /** `FT.INFO` */
 export const ftInfo: CommandSpec = {
-  ...READING,
+  ...QUERYING,
   name: "ft.info",
   summary: "Reports an index's schema, size and indexing progress.",
   since: "1.0.0",
   complexity: "O(N) for N fields",
   arity: 2,
   arguments: [string("index")],
-  indexUse: () => "query",
-  handler: withSearchErrors(infoHandler),
+  handler: withClientErrors(infoHandler),
 };
 
 /** `FT.TAGVALS` */
@@ -71,7 +67,7 @@ export const ftTagvals: CommandSpec = {
   arity: 3,
   acl: ["dangerous"],
   arguments: [string("index"), string("field")],
-  handler: withSearchErrors(tagvalsHandler),
+  handler: withClientErrors(tagvalsHandler),
 };
 
 /** `FT._INSPECT` */
@@ -99,7 +95,7 @@ export const ftInspect: CommandSpec = {
       : args.length > 4
       ? ["ft.tagvals"]
       : ["ft.dropindex", "ft.drop"],
-  handler: withSearchErrors(inspectHandler),
+  handler: withClientErrors(inspectHandler),
 };
 
 /** Unlike `Search.need`, it does not renew a temporary index. */
@@ -148,11 +144,6 @@ function tagField(call: Call, { schema }: LiveIndex, at: number): TagField {
   return field;
 }
 
-function replyTags({ reply }: Call, tags: readonly string[]): void {
-  reply.set(tags.length);
-  for (const tag of tags) reply.text(tag);
-}
-
 function tagvalsHandler(call: Call): void {
   const search = call.services.get(Search);
   const index = search.need(call, call.argText(1));
@@ -161,12 +152,12 @@ function tagvalsHandler(call: Call): void {
     return askShards<string[]>(
       call,
       ["tags", index.schema.name, field.name],
-      (later, parts) => replyTags(later, [...new Set(parts.flat())].sort()),
+      (later, parts) => replySet(later, [...new Set(parts.flat())].sort()),
     );
   }
   search.run(call, index, tagsOf(search, index, field), {
     timeoutMs: search.options.searchTimeout,
-    onDone: replyTags,
+    onDone: replySet,
   });
 }
 

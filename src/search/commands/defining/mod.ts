@@ -1,8 +1,12 @@
 /** The commands that define and inspect indexes. */
 
 import type { CommandSpec } from "../../../framework/spec.ts";
-import { ftAliaslist } from "./alias_list.ts";
-import { ftAliasadd, ftAliasdel, ftAliasupdate } from "./aliases.ts";
+import {
+  ftAliasadd,
+  ftAliasdel,
+  ftAliaslist,
+  ftAliasupdate,
+} from "./aliases.ts";
 import { ftConfig } from "./config.ts";
 import { ftAlter, ftCreate, ftDrop, ftDropindex } from "./indexes.ts";
 import { ftDump, ftInfo, ftInspect, ftList, ftTagvals } from "./inspect.ts";

@@ -18,9 +18,16 @@ import {
   skipsSynonymScan,
   updateSynonyms,
 } from "../../catalog/changes.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
-import { ADDING, argumentsOf, READING, REMOVING } from "./_changes.ts";
+import {
+  ADDING,
+  argumentsOf,
+  QUERYING,
+  READING,
+  REMOVING,
+  replySet,
+} from "./_changes.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
 
 /** `FT.SYNUPDATE` */
 export const ftSynupdate: CommandSpec = {
@@ -36,20 +43,19 @@ export const ftSynupdate: CommandSpec = {
     token("skipinitialscan", "SKIPINITIALSCAN", OPTIONAL),
     string("term", MULTIPLE),
   ],
-  handler: withSearchErrors(synupdateHandler),
+  handler: withClientErrors(synupdateHandler),
 };
 
 /** `FT.SYNDUMP` */
 export const ftSyndump: CommandSpec = {
-  ...READING,
+  ...QUERYING,
   name: "ft.syndump",
   summary: "Lists an index's synonyms with their groups.",
   since: "1.2.0",
   complexity: "O(N) for N terms",
   arity: 2,
   arguments: [string("index")],
-  indexUse: () => "query",
-  handler: withSearchErrors(syndumpHandler),
+  handler: withClientErrors(syndumpHandler),
 };
 
 /** `FT.DICTADD` */
@@ -106,7 +112,7 @@ function syndumpHandler(call: Call): void {
 
 /** The handler that replies with the number of terms that were added or deleted. */
 function changingDictionary(change: Change): Handler {
-  return withSearchErrors((call: Call) => {
+  return withClientErrors((call: Call) => {
     const args = argumentsOf(call);
     const sizeIn = ({ dictionaries }: Catalog): number =>
       dictionaries.get(args[0])?.size ?? 0;
@@ -119,9 +125,6 @@ function changingDictionary(change: Change): Handler {
 }
 
 function dictdumpHandler(call: Call): void {
-  const words = [
-    ...call.services.get(Search).dictionary(call.argText(1))?.keys() ?? [],
-  ];
-  call.reply.set(words.length);
-  for (const word of words.sort()) call.reply.text(word);
+  const { dictionaries } = call.services.get(Search).catalog;
+  replySet(call, [...dictionaries.get(call.argText(1))?.keys() ?? []].sort());
 }

@@ -71,10 +71,8 @@ export const parseAggregate: RequestParser = (args, index, settings) => {
   };
   return {
     plan: planOf(query, source, steps),
-    timeoutMs: options.timeoutMs,
-    dialect: options.dialect,
+    options,
     cursor,
-    expands: options.expands,
     reply: (call, page) => replyRows(call, page, columns, options.expands),
   };
 };

@@ -76,10 +76,8 @@ export class Execution implements Context {
 
   /** All matches of a query. Without a scoring their scores are 0. */
   matches(query: Query, scoring: Scoring | undefined): Rows {
-    return this.observe(
-      this.#scored(this.#matches(query, scoring), query, scoring),
-      query,
-    );
+    const rows = this.#matches(query, scoring);
+    return this.observe(this.#scored(rows, query, scoring), query);
   }
 
   /** The first `limit` matches in an order, by default that of the engine's descending scores. */
@@ -89,10 +87,8 @@ export class Execution implements Context {
     limit: number,
     sort?: SortOrder,
   ): Rows {
-    return this.observe(
-      this.#scored(this.#top(query, scoring, limit, sort), query, scoring),
-      query,
-    );
+    const rows = this.#top(query, scoring, limit, sort);
+    return this.observe(this.#scored(rows, query, scoring), query);
   }
 
   /** Turns the engine's scores into those of a derived scorer. */
@@ -107,13 +103,10 @@ export class Execution implements Context {
       );
     }
     if (scoring?.scorer !== "HAMMING") return rows;
-    return this.#rescored(
-      rows,
-      ({ key }) =>
-        1 /
-        (1 +
-          (hammingDistance(scoring.payload, this.payloadOf(key)) ?? Infinity)),
-    );
+    return this.#rescored(rows, ({ key }) => {
+      const bits = hammingDistance(scoring.payload, this.payloadOf(key));
+      return 1 / (1 + (bits ?? Infinity));
+    });
   }
 
   *#normalized(rows: Rows, query: Query): Rows {

@@ -14,7 +14,7 @@ import { DEFAULT_COUNT, type Step } from "../../aggregate/steps.ts";
 import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import type { SearchOptions } from "../../catalog/options.ts";
-import { SearchError } from "../../model/errors.ts";
+import { duplicateProperty, SearchError } from "../../model/errors.ts";
 import type { Schema } from "../../model/schema.ts";
 import { parseQuery } from "../../query/mod.ts";
 import { limited, SCORE, withScores } from "./_aggregate_request.ts";
@@ -156,8 +156,7 @@ export const parseHybrid: RequestParser = (args, index, settings) => {
       shardRows,
       mergedRows,
     },
-    timeoutMs: options.timeoutMs,
-    dialect: options.dialect,
+    options,
     reply: replyHybrid,
   };
 };
@@ -185,19 +184,13 @@ function planTail(
     const paths = ["__key", SCORE].map((path) => ({ path, name: path }));
     loads.push({ kind: "load", paths });
   }
-  scoreName ??= loads.flatMap(({ paths }) => paths === "*" ? [] : paths)
-    .find(({ path }) => path === SCORE)?.name;
+  const loaded = loads.flatMap(({ paths }) => paths === "*" ? [] : paths);
+  scoreName ??= loaded.find(({ path }) => path === SCORE)?.name;
   const given = [scoreName, ...rankings.map(({ scoreName }) => scoreName)]
     .filter((name) => name !== undefined);
   const twice = given.find((name, i) => given.indexOf(name) < i);
-  if (twice !== undefined) {
-    throw new SearchError(
-      `Property \`${excerpt(twice)}\` specified more than once`,
-      "FIELD_DUP",
-    );
-  }
-  const firstNames = loads.flatMap(({ paths }) => paths === "*" ? [] : paths)
-    .map(({ name }) => name);
+  if (twice !== undefined) throw duplicateProperty(excerpt(twice));
+  const firstNames = loaded.map(({ name }) => name);
   // The scores come where the combined one is loaded.
   const at = firstNames.indexOf(scoreName!);
   if (at >= 0) firstNames.splice(at + 1, 0, ...given);

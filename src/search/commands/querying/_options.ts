@@ -10,6 +10,7 @@ import type { QueryOptions } from "../../query/mod.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { scorerNamed, type Scoring } from "./_scoring.ts";
 import { Search } from "../../node/search.ts";
+import type { Draft } from "../../model/schema.ts";
 
 const DIALECT_MAX = 4;
 const ALL_MATCHES_DIALECT = 3;
@@ -22,7 +23,7 @@ const ARGUMENT_BYTES = 100;
 
 /** The options for the query's parser, and for running it. */
 export type CommonOptions =
-  & { -readonly [Name in keyof QueryOptions]: QueryOptions[Name] }
+  & Draft<QueryOptions>
   & Scoring
   & { timeoutMs: number; expands?: boolean; hasOwnDialect?: boolean };
 

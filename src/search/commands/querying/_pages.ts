@@ -103,25 +103,15 @@ export class Pages implements Cursor<Call> {
     const work = this.#request.cursor === undefined
       ? this.#readAll(rows)
       : this.#readPage(rows, call.services, returnsOnTimeout(call));
-    runToReply(
-      call,
-      execution,
-      work,
-      { timeoutMs: this.#request.timeoutMs },
-      (call) => {
-        const total = Math.max(0, execution.total);
-        const elapsedMs = clock.monotonicMs() - startMs;
-        this.#reply(call, {
-          rows,
-          total,
-          warnings: [...execution.warnings],
-          elapsedMs,
-        });
-        execution.total = 0;
-        // The other warnings hold for every page.
-        execution.warnings.delete(TIMED_OUT);
-      },
-    );
+    runToReply(call, execution, work, this.#request.options, (call) => {
+      const total = Math.max(0, execution.total);
+      const elapsedMs = clock.monotonicMs() - startMs;
+      const warnings = [...execution.warnings];
+      this.#reply(call, { rows, total, warnings, elapsedMs });
+      execution.total = 0;
+      // The other warnings hold for every page.
+      execution.warnings.delete(TIMED_OUT);
+    });
   }
 
   close(): void {

@@ -7,6 +7,16 @@ export function childrenOf(node: QueryNode): readonly QueryNode[] {
   return "child" in node ? [node.child] : [];
 }
 
+export function mapChildren(
+  node: QueryNode,
+  map: (child: QueryNode) => QueryNode,
+): QueryNode {
+  if ("child" in node) return { ...node, child: map(node.child) };
+  return "children" in node
+    ? { ...node, children: node.children.map(map) }
+    : node;
+}
+
 /** The properties that a query's matches have from the start. */
 export function distanceNames({ root, knn }: Query): string[] {
   const names = knn?.distanceName === undefined ? [] : [knn.distanceName];
@@ -21,7 +31,5 @@ export function distanceNames({ root, knn }: Query): string[] {
 /** The same query, in which tags only filter. */
 export function withUnscoredTags(node: QueryNode): QueryNode {
   if (node.kind === "tag") return { ...node, weight: 0 };
-  if ("child" in node) return { ...node, child: withUnscoredTags(node.child) };
-  if (!("children" in node)) return node;
-  return { ...node, children: node.children.map(withUnscoredTags) };
+  return mapChildren(node, withUnscoredTags);
 }

@@ -3,6 +3,7 @@
 import type { Row } from "../../aggregate/rows.ts";
 import type { Hit, Index, MatchOptions } from "../../engine/mod.ts";
 import type { Query, QueryNode, VectorQuery } from "../../model/query.ts";
+import { mapChildren } from "./_query_nodes.ts";
 
 const DISTANCE = "distance";
 
@@ -23,9 +24,7 @@ export function recheck(
         vector,
         distanceName: DISTANCE,
         k: 1,
-        efRuntime: undefined,
         hybridPolicy: "ADHOC_BF",
-        batchSize: undefined,
       },
     })?.distances?.get(DISTANCE);
     if (distanceName !== undefined && row.get(distanceName) !== undefined) {
@@ -40,20 +39,12 @@ export function recheck(
       const isWithin = (measure(node) ?? Infinity) <= node.radius;
       return { kind: isWithin ? "all" : "none", weight: 1 };
     }
-    if ("child" in node) return { ...node, child: decided(node.child) };
-    if (!("children" in node)) return node;
-    return { ...node, children: node.children.map(decided) };
+    return mapChildren(node, decided);
   };
   if (knn !== undefined && measure(knn) === undefined) return false;
-  const both: QueryNode = {
-    kind: "and",
-    children: [own, decided(root)],
-    slop: undefined,
-    isInOrder: false,
-    weight: 1,
-  };
-  return firstHit(engine, options, { root: both, knn: undefined }) !==
-    undefined;
+  const children = [own, decided(root)];
+  const both: QueryNode = { kind: "and", children, weight: 1 };
+  return firstHit(engine, options, { root: both }) !== undefined;
 }
 
 function firstHit(

@@ -10,6 +10,7 @@ import type { Arguments } from "../../model/arguments.ts";
 import type { Query } from "../../model/query.ts";
 import type { Execution } from "./_execution.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
+import type { CommonOptions } from "./_options.ts";
 
 /** The ways to get a query's rows. */
 export interface Plan {
@@ -36,10 +37,7 @@ export interface CursorOptions {
 
 export interface Request {
   readonly plan: Plan;
-  readonly timeoutMs: number;
-  readonly dialect: number;
-  /** `FORMAT EXPAND`, which needs RESP3. */
-  readonly expands?: boolean | undefined;
+  readonly options: CommonOptions;
   readonly cursor?: CursorOptions | undefined;
   reply(call: Call, page: Page): void;
 }

@@ -17,10 +17,10 @@ import { Execution } from "./_execution.ts";
 import { parseHybrid } from "./_hybrid_request.ts";
 import { Pages, runToReply } from "./_pages.ts";
 import { Profiler, type Report } from "./_profile.ts";
-import { isResp3 } from "./_replies.ts";
 import type { Request, RequestParser } from "./_request.ts";
 import { parseSearch } from "./_search_request.ts";
 import { Search } from "../../node/search.ts";
+import { isResp3 } from "./_replies.ts";
 
 export const SHARD_COMMAND = "ft._shard";
 
@@ -92,7 +92,7 @@ function prepare(
   if (profiler !== undefined && request.cursor !== undefined) {
     throw new SearchError("FT.PROFILE does not support cursor", null);
   }
-  index.usedDialects.add(request.dialect);
+  index.usedDialects.add(request.options.dialect);
   search.activity.queryCount++;
   return [request, new Execution(call, index, profiler)];
 }
@@ -104,9 +104,9 @@ function build({ profiler }: Execution, make: () => Rows): Rows {
 /** Executes a client's query, and replies. */
 export function runQuery(call: Call, words: QueryWords): void {
   const [request, execution] = prepare(call, words, "coordinator");
-  const { plan } = request;
+  const { plan, options: { expands, timeoutMs } } = request;
   if (
-    request.expands && !(isResp3(call) && execution.index.schema.on === "JSON")
+    expands && !(isResp3(call) && execution.index.schema.on === "JSON")
   ) {
     throw new SearchError(
       `EXPAND format is only supported with ${
@@ -133,7 +133,7 @@ export function runQuery(call: Call, words: QueryWords): void {
       call,
       () => plan.mergedRows(execution, paced(rowsOf(parts, execution.budget))),
     );
-  }, request.timeoutMs);
+  }, timeoutMs);
 }
 
 function* rowsOf(parts: readonly string[], budget: Budget): Generator<Row> {
@@ -153,7 +153,8 @@ export function runShardPart(
   scope: string,
   words: QueryWords,
 ): void {
-  const [{ plan, timeoutMs }, execution] = prepare(call, words, "shard");
+  const [{ plan, options }, execution] = prepare(call, words, "shard");
+  const { timeoutMs } = options;
   const rows = build(execution, () => plan.shardRows(execution));
   const lines: string[] = [];
   const work = encodeInto(lines, rows, execution.budget);

@@ -139,9 +139,7 @@ export const parseSearch: RequestParser = (args, index, settings) => {
   if (!flags.has("nocontent")) columns.push(PROPERTIES_COLUMN);
   return {
     plan: planSearch(parseQuery(text, options), parsed, offset, count),
-    timeoutMs: options.timeoutMs,
-    dialect: options.dialect,
-    expands: options.expands,
+    options,
     reply: (call, page) => replyRows(call, page, columns, options.expands),
   };
 };

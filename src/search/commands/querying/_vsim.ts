@@ -219,12 +219,5 @@ export function vectorQueryOf(
   const { root } = parseQuery(`@v:[VECTOR_RANGE $r $v]${attributes}`, own);
   const range = { ...root, field } as QueryNode;
   const children = filter === undefined ? [range] : [range, filter.root];
-  const all = {
-    kind: "and",
-    children,
-    weight: 1,
-    slop: undefined,
-    isInOrder: false,
-  } as const;
-  return { query: { root: all, knn: undefined }, field };
+  return { query: { root: { kind: "and", children, weight: 1 } }, field };
 }

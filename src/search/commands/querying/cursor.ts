@@ -8,12 +8,12 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import type { Cursor } from "../../aggregate/cursors.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { excerpt } from "../../expression/value.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { SearchError } from "../../model/errors.ts";
 import { wordsOf } from "./_options.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
 
 const TRAITS = {
   group: "search",
@@ -31,7 +31,7 @@ const read: CommandSpec = {
   complexity: "O(N) for N rows",
   arity: -4,
   arguments: [...ARGUMENTS, integer("count", { ...OPTIONAL, token: "COUNT" })],
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const args = new Arguments(wordsOf(call, 4));
     const count = args.accept("count") ? args.text("COUNT") : "0";
     if (!/^\+?\d+$/.test(count)) {
@@ -59,7 +59,7 @@ const del: CommandSpec = {
   complexity: "O(1)",
   arity: 4,
   arguments: ARGUMENTS,
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const [id, cursor] = findCursor(call);
     if (cursor === undefined) {
       throw new SearchError("Cursor does not exist", null);
@@ -76,7 +76,7 @@ const gc: CommandSpec = {
   complexity: "O(N) for N cursors",
   arity: 4,
   arguments: ARGUMENTS,
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const search = call.services.get(Search);
     search.need(call, call.argText(2));
     const count = search.cursors.count();

@@ -12,7 +12,6 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { SearchError } from "../../model/errors.ts";
 import { cursor } from "./cursor.ts";
 import { wordsOf } from "./_options.ts";
@@ -23,6 +22,8 @@ import {
   runShardPart,
   SHARD_COMMAND,
 } from "./_run.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
+import { QUERYING } from "../defining/_changes.ts";
 
 type Argument = ReturnType<typeof string>;
 
@@ -84,15 +85,12 @@ const PIPELINE = [
 ];
 
 const TRAITS = {
-  group: "search",
-  traits: { scope: "cluster" },
+  ...QUERYING,
   complexity: "O(N) for N index entries visited, plus sorting",
-  flags: ["readonly"],
-  indexUse: () => "query" as const,
 } as const;
 
 function handlerOf(kind: string): (call: Call) => void {
-  return withSearchErrors((call: Call) => {
+  return withClientErrors((call: Call) => {
     const words = wordsOf(call, 2);
     runQuery(call, [kind, "off", call.argText(1), ...words]);
   });
@@ -216,7 +214,7 @@ const profile: CommandSpec = {
     flag("LIMITED"),
     string("query", { ...MULTIPLE, token: "QUERY" }),
   ],
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const words = wordsOf(call, 0);
     const kind = call.argWord(2);
     if (!isQueryKind(kind)) {
@@ -252,7 +250,7 @@ const shard: CommandSpec = {
   partOf: (
     args,
   ) => [args.text(3) === "off" ? `ft.${args.text(2)}` : profile.name],
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const words = wordsOf(call, 2) as readonly string[] as QueryWords;
     if (!isQueryKind(words[0])) throw new SearchError("Unknown kind of query");
     runShardPart(call, call.argText(1), words);

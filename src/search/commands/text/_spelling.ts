@@ -65,7 +65,7 @@ export function* indexedWords(
   function* count(root: QueryNode): Work<number> {
     yield;
     const options = { ...reader, scorer: undefined, limit: 0 };
-    return (yield* engine.search({ root, knn: undefined }, options)).total;
+    return (yield* engine.search({ root }, options)).total;
   }
   const neighbors: (Suggestion[] | null)[] = [];
   for (const word of words) {
@@ -75,12 +75,8 @@ export function* indexedWords(
     }
     const found: Suggestion[] = [];
     const { text } = word.pattern;
-    for (
-      const { term } of yield* engine.terms(
-        { kind: "fuzzy", text, distance },
-        reader,
-      )
-    ) {
+    const near = yield* engine.terms({ kind: "fuzzy", text, distance }, reader);
+    for (const term of near) {
       const pattern = { kind: "exact", text: term } as const;
       const inFields = yield* count({ ...word, pattern });
       if (inFields === 0) continue;

@@ -7,40 +7,38 @@ import {
   OPTIONAL,
   string,
 } from "../../../framework/spec.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import { explainQuery } from "../../query/mod.ts";
 import { defaultOptions, wordsOf } from "../querying/_options.ts";
 import { parseSearchArguments } from "../querying/_search_request.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
+import { QUERYING } from "../defining/_changes.ts";
 
 const EXPLAINING = {
-  group: "search",
-  traits: { scope: "cluster" },
+  ...QUERYING,
   since: "1.0.0",
   complexity: "O(N) for N query terms",
   arity: -3,
-  flags: ["readonly"],
   arguments: [
     string("index"),
     string("query"),
     integer("dialect", { ...OPTIONAL, token: "DIALECT" }),
   ],
-  indexUse: () => "query" as const,
 } as const;
 
 export const ftExplain: CommandSpec = {
   ...EXPLAINING,
   name: "ft.explain",
   summary: "Shows how a query is parsed, as one text.",
-  handler: withSearchErrors((call: Call) => call.reply.text(explanation(call))),
+  handler: withClientErrors((call: Call) => call.reply.text(explanation(call))),
 };
 
 export const ftExplaincli: CommandSpec = {
   ...EXPLAINING,
   name: "ft.explaincli",
   summary: "Shows how a query is parsed, as an array of lines.",
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const lines = explanation(call).split("\n");
     call.reply.array(lines.length);
     for (const line of lines) call.reply.simple(line.replaceAll("\r", "\\r"));

@@ -11,7 +11,6 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { withSearchErrors } from "../../catalog/errors.ts";
 import { Arguments } from "../../model/arguments.ts";
 import type { WordList } from "../../model/word_lists.ts";
 import { SearchError } from "../../model/errors.ts";
@@ -22,7 +21,6 @@ import {
   parseCommonOption,
   wordsOf,
 } from "../querying/_options.ts";
-import { isResp3 } from "../querying/_replies.ts";
 import {
   checkedWordsOf,
   corrections,
@@ -33,6 +31,9 @@ import {
 } from "./_spelling.ts";
 import type { LiveIndex } from "../../node/live_index.ts";
 import { Search } from "../../node/search.ts";
+import { withClientErrors } from "../../../base/client_error.ts";
+import { QUERYING } from "../defining/_changes.ts";
+import { isResp3 } from "../querying/_replies.ts";
 
 const DISTANCE_MAX = 4;
 const SHARD_COMMAND = "ft._spellcheck";
@@ -42,11 +43,8 @@ const COMMON_OPTION = /^(?:dialect|params|timeout)$/i;
 const OPTION = /^(?:dialect|params|timeout|distance|terms)$/i;
 
 const TRAITS = {
-  group: "search",
-  traits: { scope: "cluster" },
+  ...QUERYING,
   complexity: "O(N) for N words in the index and dictionaries",
-  flags: ["readonly"],
-  indexUse: () => "query" as const,
 } as const;
 
 export const ftSpellcheck: CommandSpec = {
@@ -65,7 +63,7 @@ export const ftSpellcheck: CommandSpec = {
     ], { ...OPTIONAL, ...MULTIPLE, token: "TERMS" }),
     integer("dialect", { ...OPTIONAL, token: "DIALECT" }),
   ],
-  handler: withSearchErrors(spellCheckHandler),
+  handler: withClientErrors(spellCheckHandler),
 };
 
 export const ftShardSpellcheck: CommandSpec = {
@@ -77,14 +75,11 @@ export const ftShardSpellcheck: CommandSpec = {
   docFlags: ["syscmd"],
   arguments: [string("scope"), ...ftSpellcheck.arguments!],
   partOf: () => [ftSpellcheck.name],
-  handler: withSearchErrors((call: Call) => {
+  handler: withClientErrors((call: Call) => {
     const search = call.services.get(Search);
     const { index, check, timeoutMs } = parse(call, wordsOf(call, 2));
-    const work = indexedWords(
-      index.engine,
-      check,
-      search.readerOf(call, index),
-    );
+    const reader = search.readerOf(call, index);
+    const work = indexedWords(index.engine, check, reader);
     search.run(call, index, work, {
       timeoutMs,
       scope: call.argText(1),
@@ -124,7 +119,7 @@ function parse(call: Call, [name, query, ...rest]: readonly string[]): Request {
       }
       do {
         const name = args.text("TERMS");
-        const dictionary = search.dictionary(name);
+        const dictionary = search.catalog.dictionaries.get(name);
         if (!dictionary) {
           throw new SearchError(`Dict does not exist: ${name.slice(0, 128)}`);
         }

@@ -106,17 +106,15 @@ function assertQuery(
 }
 
 function assertTerms(index: Index, model: Model, random: Random) {
-  const counts = [...model.counts()].sort(([a], [b]) => a < b ? -1 : 1);
-  const tags = counts.filter(([term]) => term[0] === "#").map(([term]) =>
+  const terms = [...model.counts().keys()].sort();
+  const tags = terms.filter((term) => term[0] === "#").map((term) =>
     term.slice(1)
   );
   assert.deepEqual(finish(index.tagValues(color)), tags);
   const pattern = random.pattern();
   assert.deepEqual(
-    finish(index.terms(pattern)).map((
-      { term, documentCount },
-    ) => [term, documentCount]),
-    counts.filter(([term]) => term[0] !== "#" && matchesPattern(pattern, term)),
+    [...finish(index.terms(pattern))],
+    terms.filter((term) => term[0] !== "#" && matchesPattern(pattern, term)),
     JSON.stringify(pattern),
   );
   assert.deepEqual([...index.keys()].sort(), [...model.entries.keys()].sort());

@@ -103,12 +103,14 @@ cacheTest(
   "noeviction",
   (cache) => {
     const { search } = cache;
-    assert.equal(search.mergeDebt, 0);
+    assert.equal(search.indexes.mergeDebt, 0);
     let count = 0;
-    while (search.mergeDebt === 0) assert.equal(cache.put(count++), "1");
-    assert(search.mergeDebt <= count);
+    while (search.indexes.mergeDebt === 0) {
+      assert.equal(cache.put(count++), "1");
+    }
+    assert(search.indexes.mergeDebt <= count);
     cache.settle();
-    assert.equal(search.mergeDebt, 0);
+    assert.equal(search.indexes.mergeDebt, 0);
 
     cache.node.run("FT.DROPINDEX", "i");
     cache.node.run(
@@ -122,7 +124,8 @@ cacheTest(
       "TAG",
     );
     cache.settle();
-    search.indexes[0].engine.merge = () => assert.fail("it looked for merges");
+    search.indexes.all[0].engine.merge = () =>
+      assert.fail("it looked for merges");
     assert.equal(search.work(() => false), false);
   },
 );
