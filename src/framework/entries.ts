@@ -76,7 +76,10 @@ export interface CommandOwner<Spec> extends
   readonly commands: readonly Spec[];
   /** The groups that its commands add to the general ones, with their headings in the reference. */
   readonly groups?: Readonly<Record<CommandGroup, string>>;
-  /** The ACL categories that its commands add. A module's categories apply to all of them. */
+  /**
+   * The ACL categories that its commands add. A module's categories apply to all of them;
+   * any other applies to the group of the same name.
+   */
   readonly aclCategories?: readonly AclCategory[];
   /** Whether a Redis replica is sent the value's text, as a string, instead of the commands. */
   readonly isReplicatedAsText?: boolean;
@@ -255,13 +258,17 @@ function newEntry(
   };
 }
 
-/** The categories a spec names and those its module and flags imply (Redis: `setImplicitACLCategories`). */
+/** The categories a spec names and those its module, group and flags imply (Redis: `setImplicitACLCategories`). */
 function aclBitsOf(
   spec: CommandMetadata,
   owner: Owner | undefined,
   categoryBits: ReadonlyMap<AclCategory, number>,
 ): number {
-  const implied = owner?.module === undefined ? [] : owner.aclCategories ?? [];
+  // As in Redis, a container of subcommands is not in its group's category.
+  const group = spec.subcommands ? undefined : spec.group.replace("-", "");
+  const implied = (owner?.aclCategories ?? []).filter((category) =>
+    owner?.module !== undefined || category === group
+  );
   let bits = 0;
   for (const category of [...spec.acl ?? [], ...implied]) {
     const bit = categoryBits.get(category);

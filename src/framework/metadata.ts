@@ -237,7 +237,7 @@ export interface CommandMetadata {
    */
   readonly arity: number;
   readonly flags: readonly CommandFlag[];
-  /** Only those that do not follow from the flags. */
+  /** Only those that do not follow from the flags, the module or the group of a data type. */
   readonly acl?: readonly AclCategory[];
   /** Hints for clients and proxies, lower case. */
   readonly tips?: readonly string[];

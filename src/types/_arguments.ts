@@ -3,7 +3,16 @@
 import { INT64_MAX } from "../base/int64.ts";
 import type { Call } from "../framework/call.ts";
 import * as errors from "../framework/errors.ts";
-import type { KeyFlag, KeySpec } from "../framework/spec.ts";
+import {
+  type ArgumentSpec,
+  integer,
+  type KeyFlag,
+  type KeySpec,
+  oneOf,
+  OPTIONAL,
+  token,
+  unixTime,
+} from "../framework/spec.ts";
 
 /** The most random elements that can be requested with their values, as in Redis. */
 const RANDOM_PAIRS_MAX = INT64_MAX / 2n;
@@ -35,4 +44,15 @@ export function indexesFrom(first: number, count: number): number[] {
   const indexes = new Array<number>(count);
   for (let i = 0; i < count; i++) indexes[i] = first + i;
   return indexes;
+}
+
+/** The choice of a time to expire, or of another lower-case word in its place. */
+export function expiryArgument(word: string): ArgumentSpec {
+  return oneOf("expiration", [
+    integer("seconds", { token: "EX" }),
+    integer("milliseconds", { token: "PX" }),
+    unixTime("unix-time-seconds", { token: "EXAT" }),
+    unixTime("unix-time-milliseconds", { token: "PXAT" }),
+    token(word, word.toUpperCase()),
+  ], OPTIONAL);
 }

@@ -89,13 +89,9 @@ export const aclSetuser: CommandSpec = {
 
 /** `ACL USERS` */
 export const aclUsers: CommandSpec = {
+  ...aclList,
   name: "users",
   summary: "Names every user.",
-  since: "6.0.0",
-  group: "server",
-  complexity: "O(N) for N users",
-  arity: 2,
-  flags: ["admin", "noscript", "loading", "stale", "sentinel"],
   handler: aclUsersHandler,
 };
 

@@ -18,14 +18,9 @@ import { secretOptions, secretsFrom } from "../../framework/secrets.ts";
 const WRONG_PASSWORD =
   "WRONGPASS invalid username-password pair or user is disabled.";
 
-/** `AUTH` */
-export const auth: CommandSpec = {
-  name: "auth",
-  summary: "Logs in with a password, as the named or the default user.",
-  since: "1.0.0",
+/** The metadata of the commands that authenticate. */
+const LOGGING_IN = {
   group: "connection",
-  complexity: "O(N) for N passwords of the user",
-  arity: -2,
   flags: [
     "noscript",
     "loading",
@@ -36,6 +31,16 @@ export const auth: CommandSpec = {
     "allow_busy",
   ],
   acl: ["connection"],
+} as const;
+
+/** `AUTH` */
+export const auth: CommandSpec = {
+  ...LOGGING_IN,
+  name: "auth",
+  summary: "Logs in with a password, as the named or the default user.",
+  since: "1.0.0",
+  complexity: "O(N) for N passwords of the user",
+  arity: -2,
   history: [["6.0.0", "Takes a user name."]],
   arguments: [
     string("username", { since: "6.0.0", optional: true }),
@@ -47,23 +52,13 @@ export const auth: CommandSpec = {
 
 /** `HELLO` */
 export const hello: CommandSpec = {
+  ...LOGGING_IN,
   name: "hello",
   summary:
     "Chooses the protocol version, optionally authenticates, and describes the server.",
   since: "6.0.0",
-  group: "connection",
   complexity: "O(1)",
   arity: -1,
-  flags: [
-    "noscript",
-    "loading",
-    "stale",
-    "fast",
-    "no_auth",
-    "sentinel",
-    "allow_busy",
-  ],
-  acl: ["connection"],
   history: [["6.2.0", "The version can be omitted."]],
   arguments: [
     block("arguments", [

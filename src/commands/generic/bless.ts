@@ -67,16 +67,10 @@ const blessScan: CommandSpec = {
 };
 
 const blessSet: CommandSpec = {
+  ...blessClear,
   name: "set",
   summary: "Exempts a key from eviction.",
-  since: "8.12.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 4,
   flags: ["write", "denyoom", "fast"],
-  acl: ["dangerous"],
-  keys: [keyAt(2, "RW", "update")],
-  arguments: [key("key"), token("no-evict", "NO-EVICT")],
   handler: blessSetHandler,
 };
 

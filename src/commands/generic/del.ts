@@ -32,22 +32,12 @@ export const del: CommandSpec = {
 
 /** `UNLINK` */
 export const unlink: CommandSpec = {
+  ...del,
   name: "unlink",
   summary: "Removes keys, and frees large values in the background.",
   since: "4.0.0",
-  group: "generic",
   complexity: "O(N) for N keys",
-  arity: -2,
   flags: ["write", "fast"],
-  acl: ["keyspace"],
-  tips: ["request_policy:multi_shard", "response_policy:agg_sum"],
-  keys: [keyRange(1, -1, 1, "RM", "delete")],
-  arguments: [key("key", MULTIPLE)],
-  traits: {
-    holdsOneKey: true,
-    ...perKey(1, "sum"),
-    inStream: { isAbsolute: () => true },
-  },
   handler: unlinkHandler,
 };
 

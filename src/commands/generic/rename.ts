@@ -23,18 +23,12 @@ export const rename: CommandSpec = {
 
 /** `RENAMENX` */
 export const renamenx: CommandSpec = {
+  ...rename,
   name: "renamenx",
   summary: "Gives a key a new name, unless that name is taken.",
-  since: "1.0.0",
-  group: "generic",
-  complexity: "O(1)",
-  arity: 3,
   flags: ["write", "fast"],
-  acl: ["keyspace"],
   history: [["3.2.0", "The two names may be equal."]],
   keys: [keyAt(1, "RW", "access", "delete"), keyAt(2, "OW", "insert")],
-  arguments: [key("key"), key("newkey", { keySpecIndex: 1 })],
-  traits: { copiesBlessing: true },
   handler: renamenxHandler,
 };
 

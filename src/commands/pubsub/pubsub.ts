@@ -52,27 +52,19 @@ const numsub: CommandSpec = {
 };
 
 const shardchannels: CommandSpec = {
+  ...channels,
   name: "shardchannels",
   summary: "Lists the shard channels that have subscribers.",
   since: "7.0.0",
-  group: "pubsub",
-  complexity: "O(N) for N subscribed channels",
-  arity: -2,
-  flags: FLAGS,
-  arguments: [pattern("pattern", OPTIONAL)],
   handler: (call) => replyNames(call, "shardChannels"),
 };
 
 const shardnumsub: CommandSpec = {
+  ...numsub,
   name: "shardnumsub",
   summary: "Counts the subscribers of each given shard channel.",
   since: "7.0.0",
-  group: "pubsub",
-  complexity: "O(N) for N channels",
-  arity: -2,
-  flags: FLAGS,
   arguments: [string("shardchannel", ANY_NUMBER)],
-  traits: { duration: "bounded" },
   handler: (call) => replyCounts(call, "shardChannels"),
 };
 

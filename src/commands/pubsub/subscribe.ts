@@ -64,64 +64,37 @@ export const unsubscribe: CommandSpec = {
 
 /** `PSUBSCRIBE` */
 export const psubscribe: CommandSpec = {
+  ...subscribe,
   name: "psubscribe",
   summary:
     "Starts receiving the messages of channels that match glob patterns.",
-  since: "2.0.0",
-  group: "pubsub",
   complexity: "O(N) for N patterns",
-  arity: -2,
-  flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", MULTIPLE)],
-  traits: {
-    replies: "endless",
-    scope: "cluster",
-    isForSubscribers: true,
-    keeps: { what: "names", from: 1 },
-    duration: "bounded",
-    channels: "patterns",
-  },
+  traits: { ...subscribe.traits, channels: "patterns" },
   handler: (call) => begin(call, "patterns"),
 };
 
 /** `PUNSUBSCRIBE` */
 export const punsubscribe: CommandSpec = {
+  ...unsubscribe,
   name: "punsubscribe",
   summary: "Ends the given pattern subscriptions, or all of them.",
-  since: "2.0.0",
-  group: "pubsub",
-  complexity: "O(N) for N subscriptions",
-  arity: -1,
-  flags: [...FLAGS, "sentinel"],
   arguments: [pattern("pattern", ANY_NUMBER)],
-  traits: {
-    replies: "irregular",
-    scope: "cluster",
-    isForSubscribers: true,
-    duration: "bounded",
-  },
   handler: (call) => end(call, "patterns"),
 };
 
 /** `SSUBSCRIBE` */
 export const ssubscribe: CommandSpec = {
+  ...subscribe,
   name: "ssubscribe",
   summary: "Starts receiving the messages of shard channels.",
   since: "7.0.0",
-  group: "pubsub",
-  complexity: "O(N) for N channels",
-  arity: -2,
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", MULTIPLE)],
   traits: {
-    replies: "endless",
-    scope: "cluster",
+    ...subscribe.traits,
     shardChannels: "subscribes",
-    isForSubscribers: true,
-    keeps: { what: "names", from: 1 },
-    duration: "bounded",
-    channels: "all",
     forwarding: { kind: "here" },
   },
   handler: ssubscribeHandler,
@@ -129,21 +102,16 @@ export const ssubscribe: CommandSpec = {
 
 /** `SUNSUBSCRIBE` */
 export const sunsubscribe: CommandSpec = {
+  ...unsubscribe,
   name: "sunsubscribe",
   summary: "Ends the given shard channel subscriptions, or all of them.",
   since: "7.0.0",
-  group: "pubsub",
-  complexity: "O(N) for N subscriptions",
-  arity: -1,
   flags: FLAGS,
   keys: [keyRange(1, -1, 1, "not_key")],
   arguments: [string("shardchannel", ANY_NUMBER)],
   traits: {
-    replies: "irregular",
-    scope: "cluster",
+    ...unsubscribe.traits,
     shardChannels: "unsubscribes",
-    isForSubscribers: true,
-    duration: "bounded",
     forwarding: { kind: "here" },
   },
   handler: (call) => end(call, "shardChannels"),

@@ -25,18 +25,10 @@ export const commandGetkeys: CommandSpec = {
 
 /** `COMMAND GETKEYSANDFLAGS` */
 export const commandGetkeysandflags: CommandSpec = {
+  ...commandGetkeys,
   name: "getkeysandflags",
   summary: "Finds the keys in a command line, and how each is used.",
   since: "7.0.0",
-  group: "server",
-  complexity: "O(N) for N arguments",
-  arity: -3,
-  flags: ["loading", "stale", "sentinel"],
-  acl: ["connection"],
-  arguments: [
-    string("command"),
-    string("arg", { optional: true, multiple: true }),
-  ],
   handler: (call) => replyKeys(call, true),
 };
 

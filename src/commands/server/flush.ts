@@ -62,17 +62,9 @@ export const flushall: CommandSpec = {
 
 /** `FLUSHDB` */
 export const flushdb: CommandSpec = {
+  ...flushall,
   name: "flushdb",
   summary: "Empties the selected database.",
-  since: "1.0.0",
-  group: "server",
-  complexity: "O(N) for N keys, which ASYNC frees in the background",
-  arity: -1,
-  flags: ["write"],
-  acl: ["keyspace", "dangerous"],
-  tips: ["request_policy:all_shards", "response_policy:all_succeeded"],
-  history: RENAME_HISTORY,
-  arguments: [FLUSH_MODE],
   traits: {
     scope: "cluster",
     forwarding: everywhere("first"),

@@ -38,14 +38,10 @@ const moduleLoad: CommandSpec = {
 
 /** `MODULE LOADEX` */
 const moduleLoadex: CommandSpec = {
+  ...moduleLoad,
   name: "loadex",
   summary: "Always fails, because AiKv loads no modules.",
   since: "7.0.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: -3,
-  flags: ["admin", "noscript", "no_async_loading"],
-  traits: { enabledBy: "enable-module-command" },
   arguments: [
     string("path"),
     block("configs", [string("name"), string("value")], {
@@ -56,7 +52,6 @@ const moduleLoadex: CommandSpec = {
     }),
     string("args", { token: "ARGS", optional: true, multiple: true }),
   ],
-  handler: moduleLoadHandler,
 };
 
 /** `MODULE UNLOAD` */

@@ -2,13 +2,6 @@
 
 import type { CommandSpec } from "../../framework/spec.ts";
 import {
-  hexpire,
-  hexpireat,
-  hpersist,
-  hpexpire,
-  hpexpireat,
-} from "./commands/expire.ts";
-import {
   hexists,
   hget,
   hgetall,
@@ -25,14 +18,13 @@ import { hrandfield } from "./commands/random.ts";
 import { hscan } from "./commands/scan.ts";
 import { hdel, hmset, hset, hsetnx } from "./commands/set.ts";
 import { hsetex } from "./commands/setex.ts";
-import { hexpiretime, hpexpiretime, hpttl, httl } from "./commands/ttl.ts";
+import { expireCommands } from "./commands/expire.ts";
+import { ttlCommands } from "./commands/ttl.ts";
+import { FIELDS } from "./commands/_kinds.ts";
 
 export const HASH_COMMANDS: readonly CommandSpec[] = [
   hdel,
   hexists,
-  hexpire,
-  hexpireat,
-  hexpiretime,
   hget,
   hgetall,
   hgetdel,
@@ -44,17 +36,13 @@ export const HASH_COMMANDS: readonly CommandSpec[] = [
   hlen,
   hmget,
   hmset,
-  hpersist,
-  hpexpire,
-  hpexpireat,
-  hpexpiretime,
-  hpttl,
   hrandfield,
   hscan,
   hset,
   hsetex,
   hsetnx,
   hstrlen,
-  httl,
   hvals,
+  ...expireCommands(FIELDS),
+  ...ttlCommands(FIELDS),
 ];

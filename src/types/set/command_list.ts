@@ -1,6 +1,8 @@
 /** The commands on sets. */
 
 import type { CommandSpec } from "../../framework/spec.ts";
+import { expireCommands } from "../hash/commands/expire.ts";
+import { ttlCommands } from "../hash/commands/ttl.ts";
 import { saddex } from "./commands/addex.ts";
 import {
   sdiff,
@@ -12,17 +14,6 @@ import {
 } from "./commands/algebra.ts";
 import { sdiffcard, sintercard, sunioncard } from "./commands/card.ts";
 import {
-  sexpire,
-  sexpireat,
-  sexpiretime,
-  spersist,
-  spexpire,
-  spexpireat,
-  spexpiretime,
-  spttl,
-  sttl,
-} from "./commands/expire.ts";
-import {
   sadd,
   scard,
   sismember,
@@ -33,6 +24,7 @@ import {
 } from "./commands/members.ts";
 import { spop, srandmember } from "./commands/random.ts";
 import { sscan } from "./commands/scan.ts";
+import { MEMBERS } from "./members_kind.ts";
 
 export const SET_COMMANDS: readonly CommandSpec[] = [
   sadd,
@@ -41,9 +33,6 @@ export const SET_COMMANDS: readonly CommandSpec[] = [
   sdiff,
   sdiffcard,
   sdiffstore,
-  sexpire,
-  sexpireat,
-  sexpiretime,
   sinter,
   sintercard,
   sinterstore,
@@ -51,17 +40,13 @@ export const SET_COMMANDS: readonly CommandSpec[] = [
   smembers,
   smismember,
   smove,
-  spersist,
-  spexpire,
-  spexpireat,
-  spexpiretime,
   spop,
-  spttl,
   srandmember,
   srem,
   sscan,
-  sttl,
   sunion,
   sunioncard,
   sunionstore,
+  ...expireCommands(MEMBERS),
+  ...ttlCommands(MEMBERS),
 ];

@@ -21,7 +21,6 @@ export const ardel: CommandSpec = {
   complexity: "O(N log S) for N indexes and S slices",
   arity: -3,
   flags: ["write", "fast"],
-  acl: ["array"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), integer("index", MULTIPLE)],
   handler: ardelHandler,
@@ -36,7 +35,6 @@ export const ardelrange: CommandSpec = {
   complexity: "O(log S + N) for S slices and N places visited",
   arity: -4,
   flags: ["write"],
-  acl: ["array"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [
     key("key"),

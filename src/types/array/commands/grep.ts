@@ -44,7 +44,6 @@ export const argrep: CommandSpec = {
   complexity: "O(log S + N) for S slices and N places visited, plus matching",
   arity: -6,
   flags: ["readonly"],
-  acl: ["array"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

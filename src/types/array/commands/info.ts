@@ -20,7 +20,6 @@ export const arlen: CommandSpec = {
   complexity: "O(log S) for S slices",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["array"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
   handler: arlenHandler,
@@ -28,16 +27,10 @@ export const arlen: CommandSpec = {
 
 /** `ARCOUNT` */
 export const arcount: CommandSpec = {
+  ...arlen,
   name: "arcount",
   summary: "Counts an array's values, without holes.",
-  since: "8.8.0",
-  group: "array",
   complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  acl: ["array"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
   handler: arcountHandler,
 };
 
@@ -50,7 +43,6 @@ export const arinfo: CommandSpec = {
   complexity: "O(log S) for S slices; O(S) with FULL",
   arity: -2,
   flags: ["readonly"],
-  acl: ["array"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), token("full", "FULL", OPTIONAL)],
   handler: arinfoHandler,

@@ -41,7 +41,6 @@ export const arop: CommandSpec = {
   complexity: "O(log S + N) for S slices and N places visited",
   arity: -5,
   flags: ["readonly"],
-  acl: ["array"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

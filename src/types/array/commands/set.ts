@@ -23,7 +23,6 @@ export const arset: CommandSpec = {
   complexity: "O(N log S) for N values and S slices",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
-  acl: ["array"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("index"), string("value", MULTIPLE)],
   handler: arsetHandler,
@@ -31,15 +30,9 @@ export const arset: CommandSpec = {
 
 /** `ARMSET` */
 export const armset: CommandSpec = {
+  ...arset,
   name: "armset",
   summary: "Writes values to individual indexes of an array.",
-  since: "8.8.0",
-  group: "array",
-  complexity: "O(N log S) for N values and S slices",
-  arity: -4,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["array"],
-  keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     block("data", [integer("index"), string("value")], MULTIPLE),

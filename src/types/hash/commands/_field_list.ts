@@ -2,20 +2,7 @@
 
 import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
-import {
-  type ArgumentSpec,
-  block,
-  integer,
-  MULTIPLE,
-  string,
-} from "../../../framework/spec.ts";
 import type { ElementKind } from "./_kinds.ts";
-
-/** How `COMMAND DOCS` describes it. */
-export const FIELDS_ARGUMENT: ArgumentSpec = block("fields", [
-  integer("numfields"),
-  string("field", MULTIPLE),
-], { token: "FIELDS" });
 
 /** Fields that arguments name. */
 export interface FieldList {

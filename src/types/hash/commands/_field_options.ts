@@ -6,14 +6,6 @@
 import { roundedInteger } from "../../../framework/integers.ts";
 import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
-import {
-  type ArgumentSpec,
-  integer,
-  oneOf,
-  OPTIONAL,
-  token,
-  unixTime,
-} from "../../../framework/spec.ts";
 import type { FieldList } from "./_field_list.ts";
 import type { ElementKind } from "./_kinds.ts";
 import { readFieldTime } from "./_field_time.ts";
@@ -62,17 +54,6 @@ export function expiryChoice(word: string): Choice {
     error:
       `ERR Only one of EX, PX, EXAT, PXAT or ${word.toUpperCase()} arguments can be specified`,
   };
-}
-
-/** How `COMMAND DOCS` describes that choice. */
-export function expiryArgument(word: string): ArgumentSpec {
-  return oneOf("expiration", [
-    integer("seconds", { token: "EX" }),
-    integer("milliseconds", { token: "PX" }),
-    unixTime("unix-time-seconds", { token: "EXAT" }),
-    unixTime("unix-time-milliseconds", { token: "PXAT" }),
-    token(word, word.toUpperCase()),
-  ], OPTIONAL);
 }
 
 /** Reads the options from argument 2 on; replies with an error and returns undefined. */

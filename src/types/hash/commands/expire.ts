@@ -1,4 +1,4 @@
-/** Setting and removing the time a field of a hash expires. */
+/** Setting and removing the time a field of a hash or a member of a set expires. */
 
 import {
   EXPIRE_DELETED,
@@ -14,6 +14,7 @@ import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNoneIfScarce } from "../../../framework/all_or_none.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import {
+  type ArgumentSpec,
   type CommandSpec,
   integer,
   key,
@@ -29,96 +30,68 @@ import {
 } from "./_conditioned_fields.ts";
 import {
   type FieldList,
-  FIELDS_ARGUMENT,
   indexesOf,
   readFieldList,
   replyNoFields,
 } from "./_field_list.ts";
 import { readFieldTime } from "./_field_time.ts";
 import { deleteIfEmpty, expireNamed, notifyFields } from "./_fields.ts";
-import { type ElementKind, FIELDS } from "./_kinds.ts";
+import type { ElementKind } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
 /** On the expiry that a field or member has. */
-export const CONDITION = oneOf("condition", [
+const CONDITION = oneOf("condition", [
   token("nx", "NX"),
   token("xx", "XX"),
   token("gt", "GT"),
   token("lt", "LT"),
 ], OPTIONAL);
 
-/** The metadata of the commands that set an expiry. */
-const EXPIRING = {
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(log N) per field, for N fields with a TTL",
-  arity: -6,
-  flags: ["write", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "update")],
-} as const satisfies Partial<CommandSpec>;
-
-/** `HEXPIRE` */
-export const hexpire: CommandSpec = {
-  ...EXPIRING,
-  name: "hexpire",
-  summary: "Makes hash fields expire after some seconds.",
-  arguments: [key("key"), integer("seconds"), CONDITION, FIELDS_ARGUMENT],
-  handler: (call) => expireElements(call, FIELDS, call.nowMs, 1000),
-};
-
-/** `HPEXPIRE` */
-export const hpexpire: CommandSpec = {
-  ...EXPIRING,
-  name: "hpexpire",
-  summary: "Makes hash fields expire after some milliseconds.",
-  arguments: [key("key"), integer("milliseconds"), CONDITION, FIELDS_ARGUMENT],
-  handler: (call) => expireElements(call, FIELDS, call.nowMs, 1),
-};
-
-/** `HEXPIREAT` */
-export const hexpireat: CommandSpec = {
-  ...EXPIRING,
-  name: "hexpireat",
-  summary: "Makes hash fields expire at a Unix time in seconds.",
-  arguments: [
-    key("key"),
-    unixTime("unix-time-seconds"),
-    CONDITION,
-    FIELDS_ARGUMENT,
-  ],
-  handler: (call) => expireElements(call, FIELDS, 0, 1000),
-};
-
-/** `HPEXPIREAT` */
-export const hpexpireat: CommandSpec = {
-  ...EXPIRING,
-  name: "hpexpireat",
-  summary: "Makes hash fields expire at a Unix time in milliseconds.",
-  arguments: [
-    key("key"),
-    unixTime("unix-time-milliseconds"),
-    CONDITION,
-    FIELDS_ARGUMENT,
-  ],
-  traits: { inStream: { expiryAt: 2 } },
-  handler: (call) => expireElements(call, FIELDS, 0, 1),
-};
-
-/** `HPERSIST` */
-export const hpersist: CommandSpec = {
-  name: "hpersist",
-  summary: "Clears the TTLs of hash fields.",
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(log N) per field, for N fields with a TTL",
-  arity: -5,
-  flags: ["write", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "update")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
-  handler: (call) => persistElements(call, FIELDS),
-};
+/** `HEXPIRE`, `HPEXPIRE`, `HEXPIREAT`, `HPEXPIREAT` and `HPERSIST`, or the same of sets. */
+export function expireCommands(kind: ElementKind): CommandSpec[] {
+  const { argument, eventClass: group, prefix, since, word } = kind;
+  const common = {
+    since,
+    group,
+    complexity: `O(log N) per ${word.slice(0, -1)}, for N ${word} with a TTL`,
+    flags: ["write", "fast"],
+    keys: [keyAt(1, "RW", "update")],
+  } as const;
+  const expiring = (time: ArgumentSpec, when: string) => ({
+    ...common,
+    summary: `Makes ${group} ${word} expire ${when}.`,
+    arity: -6,
+    arguments: [key("key"), time, CONDITION, argument],
+  });
+  return [{
+    name: `${prefix}expire`,
+    ...expiring(integer("seconds"), "after some seconds"),
+    handler: (call) => expireElements(call, kind, call.nowMs, 1000),
+  }, {
+    name: `${prefix}pexpire`,
+    ...expiring(integer("milliseconds"), "after some milliseconds"),
+    handler: (call) => expireElements(call, kind, call.nowMs, 1),
+  }, {
+    name: `${prefix}expireat`,
+    ...expiring(unixTime("unix-time-seconds"), "at a Unix time in seconds"),
+    handler: (call) => expireElements(call, kind, 0, 1000),
+  }, {
+    name: `${prefix}pexpireat`,
+    ...expiring(
+      unixTime("unix-time-milliseconds"),
+      "at a Unix time in milliseconds",
+    ),
+    traits: { inStream: { expiryAt: 2 } },
+    handler: (call) => expireElements(call, kind, 0, 1),
+  }, {
+    ...common,
+    name: `${prefix}persist`,
+    summary: `Clears the TTLs of ${group} ${word}.`,
+    arity: -5,
+    arguments: [key("key"), argument],
+    handler: (call) => persistElements(call, kind),
+  }];
+}
 
 /** Conditions, as the core's `hashExpireField` takes them. */
 const CONDITIONS: Readonly<Record<string, number>> = {
@@ -151,7 +124,7 @@ function expiryOrReply(
 }
 
 /** HEXPIRE, SEXPIRE and their variants. Argument 2 counts units of `unitMs` from `baseMs` on. */
-export function expireElements(
+function expireElements(
   call: Call,
   kind: ElementKind,
   baseMs: number,
@@ -260,7 +233,7 @@ function propagate(
 }
 
 /** `HPERSIST` and `SPERSIST` */
-export function persistElements(call: Call, kind: ElementKind): void {
+function persistElements(call: Call, kind: ElementKind): void {
   const { x } = call;
   const { events, type } = kind;
   const found = call.lookupWriteOf(1, type);

@@ -20,7 +20,6 @@ export const hget: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["readonly", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("field")],
   handler: (call) => getFields(call, false),
@@ -35,7 +34,6 @@ export const hmget: CommandSpec = {
   complexity: "O(N) for N fields given",
   arity: -3,
   flags: ["readonly", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("field", MULTIPLE)],
   handler: (call) => getFields(call, true),
@@ -50,7 +48,6 @@ export const hexists: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["readonly", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key"), string("field")],
   handler: hexistsHandler,
@@ -65,7 +62,6 @@ export const hlen: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
   handler: hlenHandler,
@@ -73,16 +69,10 @@ export const hlen: CommandSpec = {
 
 /** `HSTRLEN` */
 export const hstrlen: CommandSpec = {
+  ...hexists,
   name: "hstrlen",
   summary: "Measures a hash field's value in bytes.",
   since: "3.2.0",
-  group: "hash",
-  complexity: "O(1)",
-  arity: 3,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO")],
-  arguments: [key("key"), string("field")],
   handler: hstrlenHandler,
 };
 
@@ -91,7 +81,6 @@ const GET_ALL = {
   complexity: "O(N) for N fields",
   arity: 2,
   flags: ["readonly"],
-  acl: ["hash"],
   tips: ["nondeterministic_output_order"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],

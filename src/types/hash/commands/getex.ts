@@ -7,13 +7,9 @@ import {
 } from "../../../core/mod.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
+import { expiryArgument } from "../../_arguments.ts";
+import { type FieldList, readFieldList } from "./_field_list.ts";
 import {
-  type FieldList,
-  FIELDS_ARGUMENT,
-  readFieldList,
-} from "./_field_list.ts";
-import {
-  expiryArgument,
   expiryChoice,
   type FieldOptionRules,
   readFieldOptions,
@@ -40,9 +36,8 @@ export const hgetdel: CommandSpec = {
   complexity: "O(N) for N fields given",
   arity: -5,
   flags: ["write", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RW", "access", "delete")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
+  arguments: [key("key"), FIELDS.argument],
   handler: hgetdelHandler,
 };
 
@@ -55,12 +50,11 @@ export const hgetex: CommandSpec = {
   complexity: "O(log N) per field, for N fields with a TTL",
   arity: -5,
   flags: ["write", "fast"],
-  acl: ["hash"],
   keys: [{
     ...keyAt(1, "RW", "access", "update"),
     notes: "Changing a TTL is a write.",
   }],
-  arguments: [key("key"), expiryArgument("persist"), FIELDS_ARGUMENT],
+  arguments: [key("key"), expiryArgument("persist"), FIELDS.argument],
   handler: hgetexHandler,
 };
 

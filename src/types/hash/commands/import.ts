@@ -28,7 +28,6 @@ const COMMON = {
   since: "8.10.0",
   group: "hash",
   flags: [],
-  acl: ["hash"],
 } as const satisfies Partial<CommandSpec>;
 const ON_ALL_SHARDS = ["request_policy:all_shards"];
 
@@ -39,6 +38,7 @@ export const himport: CommandSpec = {
   summary: "Creates many hashes whose field names are sent once.",
   complexity: "Varies by subcommand",
   arity: -2,
+  acl: ["hash"],
   traits: { scope: "node" },
   subcommands: [{
     ...COMMON,

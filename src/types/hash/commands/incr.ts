@@ -28,7 +28,6 @@ export const hincrby: CommandSpec = {
   complexity: "O(1)",
   arity: 4,
   flags: ["write", "denyoom", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), string("field"), integer("increment")],
   handler: hincrbyHandler,
@@ -36,16 +35,11 @@ export const hincrby: CommandSpec = {
 
 /** `HINCRBYFLOAT` */
 export const hincrbyfloat: CommandSpec = {
+  ...hincrby,
   name: "hincrbyfloat",
   summary:
     "Adds a floating-point number to a hash field; a missing one counts as 0.",
   since: "2.6.0",
-  group: "hash",
-  complexity: "O(1)",
-  arity: 4,
-  flags: ["write", "denyoom", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), string("field"), double("increment")],
   handler: hincrbyfloatHandler,
 };

@@ -24,7 +24,6 @@ export const hrandfield: CommandSpec = {
   complexity: "O(N) for N fields picked",
   arity: -2,
   flags: ["readonly"],
-  acl: ["hash"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [

@@ -30,7 +30,6 @@ export const hscan: CommandSpec = {
   complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
-  acl: ["hash"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [

@@ -13,9 +13,9 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { expiryArgument } from "../../_arguments.ts";
 import { indexesOf } from "./_field_list.ts";
 import {
-  expiryArgument,
   expiryChoice,
   type FieldOptionRules,
   type FieldOptions,
@@ -41,7 +41,6 @@ export const hsetex: CommandSpec = {
   complexity: "O(log N) per field, for N fields with a TTL",
   arity: -6,
   flags: ["write", "denyoom", "fast"],
-  acl: ["hash"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

@@ -1,63 +1,50 @@
-/** Reading the time a field of a hash expires. */
+/** Reading the time a field of a hash or a member of a set expires. */
 
 import { type Call, WRONG } from "../../../framework/call.ts";
 import { type CommandSpec, key, keyAt } from "../../../framework/spec.ts";
-import {
-  FIELDS_ARGUMENT,
-  readFieldList,
-  replyNoFields,
-} from "./_field_list.ts";
-import { type ElementKind, FIELDS } from "./_kinds.ts";
+import { readFieldList, replyNoFields } from "./_field_list.ts";
+import type { ElementKind } from "./_kinds.ts";
 import { isLasting, replyLasting } from "./_lasting.ts";
 
-/** The metadata of the commands that read an expiry. */
-const READING = {
-  since: "7.4.0",
-  group: "hash",
-  complexity: "O(N) for N fields given",
-  arity: -5,
-  flags: ["readonly", "fast"],
-  acl: ["hash"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), FIELDS_ARGUMENT],
-} as const satisfies Partial<CommandSpec>;
-
-/** `HTTL` */
-export const httl: CommandSpec = {
-  ...READING,
-  name: "httl",
-  summary: "Reports how many seconds hash fields have left.",
-  tips: ["nondeterministic_output"],
-  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1000),
-};
-
-/** `HPTTL` */
-export const hpttl: CommandSpec = {
-  ...READING,
-  name: "hpttl",
-  summary: "Reports how many milliseconds hash fields have left.",
-  tips: ["nondeterministic_output"],
-  handler: (call) => replyTimes(call, FIELDS, call.nowMs, 1),
-};
-
-/** `HEXPIRETIME` */
-export const hexpiretime: CommandSpec = {
-  ...READING,
-  name: "hexpiretime",
-  summary: "Reports when hash fields expire, in Unix seconds.",
-  handler: (call) => replyTimes(call, FIELDS, 0, 1000),
-};
-
-/** `HPEXPIRETIME` */
-export const hpexpiretime: CommandSpec = {
-  ...READING,
-  name: "hpexpiretime",
-  summary: "Reports when hash fields expire, in Unix milliseconds.",
-  handler: (call) => replyTimes(call, FIELDS, 0, 1),
-};
+/** `HTTL`, `HPTTL`, `HEXPIRETIME` and `HPEXPIRETIME`, or the same of sets. */
+export function ttlCommands(kind: ElementKind): CommandSpec[] {
+  const { argument, eventClass: group, prefix, since, word } = kind;
+  const common = {
+    since,
+    group,
+    complexity: `O(N) for N ${word} given`,
+    arity: -5,
+    flags: ["readonly", "fast"],
+    keys: [keyAt(1, "RO", "access")],
+    arguments: [key("key"), argument],
+  } as const;
+  return [{
+    ...common,
+    name: `${prefix}ttl`,
+    summary: `Reports how many seconds ${group} ${word} have left.`,
+    tips: ["nondeterministic_output"],
+    handler: (call) => replyTimes(call, kind, call.nowMs, 1000),
+  }, {
+    ...common,
+    name: `${prefix}pttl`,
+    summary: `Reports how many milliseconds ${group} ${word} have left.`,
+    tips: ["nondeterministic_output"],
+    handler: (call) => replyTimes(call, kind, call.nowMs, 1),
+  }, {
+    ...common,
+    name: `${prefix}expiretime`,
+    summary: `Reports when ${group} ${word} expire, in Unix seconds.`,
+    handler: (call) => replyTimes(call, kind, 0, 1000),
+  }, {
+    ...common,
+    name: `${prefix}pexpiretime`,
+    summary: `Reports when ${group} ${word} expire, in Unix milliseconds.`,
+    handler: (call) => replyTimes(call, kind, 0, 1),
+  }];
+}
 
 /** For each field -2 if it is not there, -1 if it does not expire, or the units from `baseMs` until it does. */
-export function replyTimes(
+function replyTimes(
   call: Call,
   kind: ElementKind,
   baseMs: number,

@@ -70,29 +70,19 @@ export const jsonArrindex: CommandSpec = {
 
 /** `JSON.OBJKEYS` */
 export const jsonObjkeys: CommandSpec = {
+  ...jsonArrlen,
   name: "json.objkeys",
   summary: "Lists the member names of each matched object.",
-  since: "1.0.0",
-  group: "json",
   complexity: "O(N) for N names, plus the path search",
-  arity: -2,
-  flags: ["readonly"],
-  keys: [READ_KEY],
-  arguments: [key("key"), string("path", OPTIONAL)],
   handler: replying(objkeysHandler),
 };
 
 /** `JSON.OBJLEN` */
 export const jsonObjlen: CommandSpec = {
+  ...jsonArrlen,
   name: "json.objlen",
   summary: "Counts the members of each matched object.",
-  since: "1.0.0",
-  group: "json",
   complexity: O1,
-  arity: -2,
-  flags: ["readonly"],
-  keys: [READ_KEY],
-  arguments: [key("key"), string("path", OPTIONAL)],
   handler: replying(objlenHandler),
 };
 

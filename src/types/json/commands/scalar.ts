@@ -75,15 +75,9 @@ export const jsonStrappend: CommandSpec = {
 
 /** `JSON.STRLEN` */
 export const jsonStrlen: CommandSpec = {
+  ...jsonType,
   name: "json.strlen",
   summary: "Measures each matched string.",
-  since: "1.0.0",
-  group: "json",
-  complexity: O1,
-  arity: -2,
-  flags: ["readonly"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), string("path", OPTIONAL)],
   handler: replying(strlenHandler),
 };
 

@@ -22,7 +22,6 @@ const BLOCKING_POP = {
   complexity: "O(N) for N keys",
   arity: -3,
   flags: ["write", "blocking"],
-  acl: ["list"],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: {
@@ -64,7 +63,6 @@ export const blmpop: CommandSpec = {
   complexity: "O(K+N) for K keys and N elements popped",
   arity: -5,
   flags: ["write", "blocking"],
-  acl: ["list"],
   keys: [countedKeys(2, "RW", "access", "delete")],
   arguments: [
     double("timeout"),

@@ -28,7 +28,6 @@ export const lset: CommandSpec = {
   complexity: "O(N) for N elements in the list; O(1) at its ends",
   arity: 4,
   flags: ["write", "denyoom"],
-  acl: ["list"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("index"), string("element")],
   handler: lsetHandler,
@@ -43,7 +42,6 @@ export const linsert: CommandSpec = {
   complexity: "O(N) for N elements up to the pivot",
   arity: 5,
   flags: ["write", "denyoom"],
-  acl: ["list"],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [
     key("key"),
@@ -63,7 +61,6 @@ export const lrem: CommandSpec = {
   complexity: "O(N) for N elements in the list",
   arity: 4,
   flags: ["write"],
-  acl: ["list"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), integer("count"), string("element")],
   handler: lremHandler,

@@ -34,7 +34,6 @@ export const lmove: CommandSpec = {
   complexity: "O(1)",
   arity: 5,
   flags: ["write", "denyoom"],
-  acl: ["list"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,
@@ -47,20 +46,15 @@ export const lmove: CommandSpec = {
 
 /** `RPOPLPUSH` */
 export const rpoplpush: CommandSpec = {
+  ...lmove,
   name: "rpoplpush",
   summary: "Transfers one list's tail to another's head.",
   since: "1.2.0",
-  group: "list",
-  complexity: "O(1)",
   arity: 3,
-  flags: ["write", "denyoom"],
-  acl: ["list"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   replacedBy: "`LMOVE` with `RIGHT` and `LEFT`",
-  keys: KEYS,
   arguments: KEY_ARGUMENTS,
-  traits: { duration: "bounded", spanning: "list move" },
   handler: (call) => move(call, false, true),
 };
 
@@ -74,7 +68,6 @@ export const blmove: CommandSpec = {
   complexity: "O(1)",
   arity: 6,
   flags: ["write", "denyoom", "blocking"],
-  acl: ["list"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,
@@ -92,26 +85,17 @@ export const blmove: CommandSpec = {
 
 /** `BRPOPLPUSH` */
 export const brpoplpush: CommandSpec = {
+  ...blmove,
   name: "brpoplpush",
   summary:
     "Transfers one list's tail to another's head, waiting if there is none.",
   since: "2.2.0",
-  group: "list",
-  complexity: "O(1)",
   arity: 4,
-  flags: ["write", "denyoom", "blocking"],
-  acl: ["list"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   replacedBy: "`BLMOVE` with `RIGHT` and `LEFT`",
   history: [["6.0.0", "The timeout can have a fraction."]],
-  keys: KEYS,
   arguments: [...KEY_ARGUMENTS, double("timeout")],
-  traits: {
-    duration: "bounded",
-    timeoutMs: secondsAt(-1),
-    spanning: "list move",
-  },
   handler: brpoplpushHandler,
 };
 

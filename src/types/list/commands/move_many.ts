@@ -37,7 +37,6 @@ export const lmovem: CommandSpec = {
   complexity: "O(N) for N elements moved",
   arity: -5,
   flags: ["write", "denyoom"],
-  acl: ["list"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,
@@ -59,7 +58,6 @@ export const blmovem: CommandSpec = {
   complexity: "O(N) for N elements moved",
   arity: -6,
   flags: ["write", "denyoom", "blocking"],
-  acl: ["list"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,

@@ -19,7 +19,6 @@ const POP = {
   complexity: "O(N) for N elements popped",
   arity: -2,
   flags: ["write", "fast"],
-  acl: ["list"],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [
     key("key"),
@@ -57,7 +56,6 @@ export const lmpop: CommandSpec = {
   complexity: "O(K+N) for K keys and N elements popped",
   arity: -4,
   flags: ["write"],
-  acl: ["list"],
   keys: [countedKeys(1, "RW", "access", "delete")],
   arguments: [
     integer("numkeys"),

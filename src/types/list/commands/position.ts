@@ -22,7 +22,6 @@ export const lpos: CommandSpec = {
   complexity: "O(N) for N elements compared",
   arity: -3,
   flags: ["readonly"],
-  acl: ["list"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

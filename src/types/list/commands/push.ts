@@ -16,7 +16,6 @@ const PUSHING = {
   complexity: "O(N) for N elements added",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
-  acl: ["list"],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [key("key"), string("element", MULTIPLE)],
 } as const satisfies Partial<CommandSpec>;

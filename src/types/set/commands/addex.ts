@@ -5,7 +5,6 @@ import { allOrNone } from "../../../framework/all_or_none.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import { indexesOf } from "../../hash/commands/_field_list.ts";
 import {
-  expiryArgument,
   expiryChoice,
   type FieldOptionRules,
   type FieldOptions,
@@ -23,7 +22,8 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
-import { MEMBERS, MEMBERS_ARGUMENT } from "../members_kind.ts";
+import { expiryArgument } from "../../_arguments.ts";
+import { MEMBERS } from "../members_kind.ts";
 
 /** `SADDEX` */
 export const saddex: CommandSpec = {
@@ -34,13 +34,12 @@ export const saddex: CommandSpec = {
   complexity: "O(log N) per member, for N members with a TTL",
   arity: -5,
   flags: ["write", "denyoom", "fast"],
-  acl: ["set"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
     oneOf("condition", [token("mnx", "MNX"), token("mxx", "MXX")], OPTIONAL),
     expiryArgument("keepttl"),
-    MEMBERS_ARGUMENT,
+    MEMBERS.argument,
   ],
   traits: { inStream: { pxatFrom: () => 2 } },
   handler: saddexHandler,

@@ -16,7 +16,6 @@ const REPLYING = {
   group: "set",
   arity: -2,
   flags: ["readonly"],
-  acl: ["set"],
   tips: ["nondeterministic_output_order"],
   keys: [keyRange(1, -1, 1, "RO", "access")],
   arguments: [key("key", MULTIPLE)],
@@ -61,7 +60,6 @@ const STORING = {
   group: "set",
   arity: -3,
   flags: ["write", "denyoom"],
-  acl: ["set"],
   keys: [keyAt(1, "OW", "update"), keyRange(2, -1, 1, "RO", "access")],
   arguments: DESTINATION_AND_KEYS,
 } as const;

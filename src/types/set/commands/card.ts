@@ -29,7 +29,6 @@ export const sintercard: CommandSpec = {
   complexity: OF_THE_SMALLEST,
   arity: -3,
   flags: ["readonly"],
-  acl: ["set"],
   keys: [COUNTED_KEYS],
   arguments: [integer("numkeys"), key("key", MULTIPLE), LIMIT],
   handler: sintercardHandler,
@@ -44,7 +43,6 @@ export const sunioncard: CommandSpec = {
   complexity: OF_ALL_MEMBERS,
   arity: -3,
   flags: ["readonly"],
-  acl: ["set"],
   keys: [COUNTED_KEYS],
   arguments: [
     integer("numkeys"),
@@ -57,15 +55,9 @@ export const sunioncard: CommandSpec = {
 
 /** `SDIFFCARD` */
 export const sdiffcard: CommandSpec = {
+  ...sunioncard,
   name: "sdiffcard",
   summary: "Counts the members that only the first set has.",
-  since: "8.10.0",
-  group: "set",
-  complexity: OF_ALL_MEMBERS,
-  arity: -3,
-  flags: ["readonly"],
-  acl: ["set"],
-  keys: [COUNTED_KEYS],
   arguments: [integer("numkeys"), key("key", MULTIPLE), LIMIT],
   handler: sdiffcardHandler,
 };

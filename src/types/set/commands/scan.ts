@@ -29,7 +29,6 @@ export const sscan: CommandSpec = {
   complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
-  acl: ["set"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [

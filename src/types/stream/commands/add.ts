@@ -44,6 +44,21 @@ import {
   tellDeleted,
 } from "./_references.ts";
 
+/** The arguments by which both commands trim. */
+const TRIMMING = [
+  oneOf("strategy", [
+    token("maxlen", "MAXLEN"),
+    token("minid", "MINID", { since: "6.2.0" }),
+  ]),
+  oneOf(
+    "operator",
+    [token("equal", "="), token("approximately", "~")],
+    OPTIONAL,
+  ),
+  string("threshold"),
+  integer("count", { token: "LIMIT", since: "6.2.0", optional: true }),
+];
+
 /** `XADD` */
 export const xadd: CommandSpec = {
   name: "xadd",
@@ -53,7 +68,6 @@ export const xadd: CommandSpec = {
   complexity: "O(log N + M) for N entries, M of them trimmed",
   arity: -5,
   flags: ["write", "denyoom", "fast"],
-  acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [
     ["6.2.0", "Accepts `NOMKSTREAM`, `MINID` and `LIMIT`."],
@@ -69,19 +83,7 @@ export const xadd: CommandSpec = {
     token("nomkstream", "NOMKSTREAM", { since: "6.2.0", optional: true }),
     REFERENCES_ARGUMENT,
     PRODUCTION_ARGUMENT,
-    block("trim", [
-      oneOf("strategy", [
-        token("maxlen", "MAXLEN"),
-        token("minid", "MINID", { since: "6.2.0" }),
-      ]),
-      oneOf(
-        "operator",
-        [token("equal", "="), token("approximately", "~")],
-        OPTIONAL,
-      ),
-      string("threshold"),
-      integer("count", { token: "LIMIT", since: "6.2.0", optional: true }),
-    ], OPTIONAL),
+    block("trim", TRIMMING, OPTIONAL),
     oneOf("id-selector", [token("auto-id", "*"), string("id")]),
     block("data", [string("field"), string("value")], MULTIPLE),
   ],
@@ -98,7 +100,6 @@ export const xtrim: CommandSpec = {
   complexity: "O(N) for N entries examined",
   arity: -4,
   flags: ["write"],
-  acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [["6.2.0", "Accepts `MINID` and `LIMIT`."], [
     "8.2.0",
@@ -107,20 +108,7 @@ export const xtrim: CommandSpec = {
   keys: [keyAt(1, "RW", "delete")],
   arguments: [
     key("key"),
-    block("trim", [
-      oneOf("strategy", [
-        token("maxlen", "MAXLEN"),
-        token("minid", "MINID", { since: "6.2.0" }),
-      ]),
-      oneOf(
-        "operator",
-        [token("equal", "="), token("approximately", "~")],
-        OPTIONAL,
-      ),
-      string("threshold"),
-      integer("count", { token: "LIMIT", since: "6.2.0", optional: true }),
-      REFERENCES_ARGUMENT,
-    ]),
+    block("trim", [...TRIMMING, REFERENCES_ARGUMENT]),
   ],
   handler: xtrimHandler,
 };

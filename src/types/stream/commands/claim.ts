@@ -34,7 +34,6 @@ export const xautoclaim: CommandSpec = {
   complexity: "O(M log N) for M of N entries examined",
   arity: -6,
   flags: ["write", "fast"],
-  acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [[
     "7.0.0",
@@ -64,7 +63,6 @@ export const xclaim: CommandSpec = {
   complexity: "O(log N) per ID, for N entries",
   arity: -6,
   flags: ["write", "fast"],
-  acl: ["stream"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [

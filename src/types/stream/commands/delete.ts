@@ -37,7 +37,6 @@ export const xackdel: CommandSpec = {
   complexity: "O(G log N) per ID, for G groups and N entries",
   arity: -6,
   flags: ["write", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "update", "delete")],
   arguments: [
     key("key"),
@@ -58,7 +57,6 @@ export const xdelex: CommandSpec = {
   complexity: "O(G log N) per ID, for G groups and N entries",
   arity: -5,
   flags: ["write", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), REFERENCES_ARGUMENT, IDS_ARGUMENT],
   handler: (call) => deleteEntries(call, false),

@@ -27,7 +27,6 @@ export const xdel: CommandSpec = {
   complexity: "O(log N) per ID, for N entries",
   arity: -3,
   flags: ["write", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("id", MULTIPLE)],
   handler: xdelHandler,
@@ -42,7 +41,6 @@ export const xsetid: CommandSpec = {
   complexity: "O(1)",
   arity: -3,
   flags: ["write", "denyoom", "fast"],
-  acl: ["stream"],
   history: [["7.0.0", "Accepts `ENTRIESADDED` and `MAXDELETEDID`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [

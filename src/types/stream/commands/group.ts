@@ -23,6 +23,12 @@ const KEY = 2;
 const GROUP = 3;
 const CONSUMER = 4;
 
+const ENTRIES_READ = integer("entriesread", {
+  displayText: "entries-read",
+  token: "ENTRIESREAD",
+  optional: true,
+});
+
 const xgroupCreate: CommandSpec = {
   name: "create",
   summary:
@@ -32,7 +38,6 @@ const xgroupCreate: CommandSpec = {
   complexity: "O(1)",
   arity: -5,
   flags: ["write", "denyoom"],
-  acl: ["stream"],
   history: [["7.0.0", "Accepts `ENTRIESREAD`."]],
   keys: [keyAt(2, "RW", "insert")],
   arguments: [
@@ -40,11 +45,7 @@ const xgroupCreate: CommandSpec = {
     string("group"),
     oneOf("id-selector", [string("id"), token("new-id", "$")]),
     token("mkstream", "MKSTREAM", OPTIONAL),
-    integer("entriesread", {
-      displayText: "entries-read",
-      token: "ENTRIESREAD",
-      optional: true,
-    }),
+    ENTRIES_READ,
   ],
   handler: xgroupCreateHandler,
 };
@@ -57,7 +58,6 @@ const xgroupCreateconsumer: CommandSpec = {
   complexity: "O(1)",
   arity: 5,
   flags: ["write", "denyoom"],
-  acl: ["stream"],
   keys: [keyAt(2, "RW", "insert")],
   arguments: [key("key"), string("group"), string("consumer")],
   handler: xgroupCreateconsumerHandler,
@@ -71,7 +71,6 @@ const xgroupDelconsumer: CommandSpec = {
   complexity: "O(M log N) for M of the group's N pending entries",
   arity: 5,
   flags: ["write"],
-  acl: ["stream"],
   keys: [keyAt(2, "RW", "delete")],
   arguments: [key("key"), string("group"), string("consumer")],
   handler: xgroupDelconsumerHandler,
@@ -85,7 +84,6 @@ const xgroupDestroy: CommandSpec = {
   complexity: "O(N) for N consumers and pending entries",
   arity: 4,
   flags: ["write"],
-  acl: ["stream"],
   keys: [keyAt(2, "RW", "delete")],
   arguments: [key("key"), string("group")],
   handler: xgroupDestroyHandler,
@@ -99,18 +97,13 @@ const xgroupSetid: CommandSpec = {
   complexity: "O(1)",
   arity: -5,
   flags: ["write"],
-  acl: ["stream"],
   history: [["7.0.0", "Accepts `ENTRIESREAD`."]],
   keys: [keyAt(2, "RW", "update")],
   arguments: [
     key("key"),
     string("group"),
     oneOf("id-selector", [string("id"), token("new-id", "$")]),
-    integer("entriesread", {
-      displayText: "entries-read",
-      token: "ENTRIESREAD",
-      optional: true,
-    }),
+    ENTRIES_READ,
   ],
   handler: xgroupSetidHandler,
 };
@@ -130,7 +123,7 @@ export const xgroup: CommandSpec = {
     xgroupCreateconsumer,
     xgroupDelconsumer,
     xgroupDestroy,
-    helpSpec("5.0.0", "stream", { acl: ["stream"] }),
+    helpSpec("5.0.0", "stream"),
     xgroupSetid,
   ],
 };

@@ -28,7 +28,6 @@ const xinfoConsumers: CommandSpec = {
   complexity: "O(N) for N consumers",
   arity: 4,
   flags: ["readonly"],
-  acl: ["stream"],
   tips: ["nondeterministic_output"],
   history: [[
     "7.2.0",
@@ -47,7 +46,6 @@ const xinfoGroups: CommandSpec = {
   complexity: "O(N) for N groups",
   arity: 3,
   flags: ["readonly"],
-  acl: ["stream"],
   history: [["7.0.0", "Shows `entries-read` and `lag`."]],
   keys: [keyAt(2, "RO", "access")],
   arguments: [key("key")],
@@ -63,7 +61,6 @@ const xinfoStream: CommandSpec = {
   complexity: "O(N) for N items in the reply",
   arity: -3,
   flags: ["readonly"],
-  acl: ["stream"],
   history: [["6.0.0", "Accepts `FULL`."], [
     "7.0.0",
     "Shows the first and highest deleted IDs, the entries added and read, and the lag.",
@@ -95,7 +92,7 @@ export const xinfo: CommandSpec = {
   subcommands: [
     xinfoConsumers,
     xinfoGroups,
-    helpSpec("5.0.0", "stream", { acl: ["stream"] }),
+    helpSpec("5.0.0", "stream"),
     xinfoStream,
   ],
 };

@@ -27,7 +27,6 @@ export const xnack: CommandSpec = {
   complexity: "O(log N) per ID, for N entries",
   arity: -7,
   flags: ["write", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

@@ -26,7 +26,6 @@ export const xcfgset: CommandSpec = {
   complexity: "O(1)",
   arity: -2,
   flags: ["write", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),
@@ -45,7 +44,6 @@ export const xidmprecord: CommandSpec = {
   complexity: "O(1)",
   arity: 5,
   flags: ["write", "denyoom", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

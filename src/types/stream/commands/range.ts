@@ -21,7 +21,6 @@ export const xlen: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["stream"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
   handler: xlenHandler,
@@ -36,7 +35,6 @@ export const xrange: CommandSpec = {
   complexity: "O(log N + M) for M of N entries read",
   arity: -4,
   flags: ["readonly"],
-  acl: ["stream"],
   history: [["6.2.0", "Accepts `(` before a bound."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
@@ -50,16 +48,9 @@ export const xrange: CommandSpec = {
 
 /** `XREVRANGE` */
 export const xrevrange: CommandSpec = {
+  ...xrange,
   name: "xrevrange",
   summary: "Reads the stream entries between two IDs, newest first.",
-  since: "5.0.0",
-  group: "stream",
-  complexity: "O(log N + M) for M of N entries read",
-  arity: -4,
-  flags: ["readonly"],
-  acl: ["stream"],
-  history: [["6.2.0", "Accepts `(` before a bound."]],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     string("end"),

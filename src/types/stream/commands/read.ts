@@ -50,7 +50,6 @@ export const xread: CommandSpec = {
   group: "stream",
   arity: -4,
   flags: ["readonly", "blocking"],
-  acl: ["stream"],
   history: [BUDGET_HISTORY],
   keys: [{
     flags: ["RO", "access"],
@@ -80,7 +79,6 @@ export const xreadgroup: CommandSpec = {
   complexity: "O(M log N) for M of N entries delivered",
   arity: -7,
   flags: ["write", "blocking"],
-  acl: ["stream"],
   history: [BUDGET_HISTORY],
   keys: [{
     flags: ["RO", "access"],

@@ -48,7 +48,6 @@ export const bitfield: CommandSpec = {
   complexity: "O(N) for N operations",
   arity: -2,
   flags: ["write", "denyoom"],
-  acl: ["bitmap"],
   keys: [{
     ...keyAt(1, "RW", "access", "update", "variable_flags"),
     notes: "Only SET and INCRBY write the key.",
@@ -93,7 +92,6 @@ export const bitfieldRo: CommandSpec = {
   complexity: "O(N) for N operations",
   arity: -2,
   flags: ["readonly", "fast"],
-  acl: ["bitmap"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),

@@ -34,7 +34,6 @@ export const bitop: CommandSpec = {
   complexity: "O(K*N) for K strings of up to N bytes",
   arity: -4,
   flags: ["write", "denyoom"],
-  acl: ["bitmap"],
   keys: [keyAt(2, "OW", "update"), keyRange(3, -1, 1, "RO", "access")],
   arguments: [
     oneOf("operation", [

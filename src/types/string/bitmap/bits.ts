@@ -31,7 +31,6 @@ export const setbit: CommandSpec = {
   complexity: "O(1)",
   arity: 4,
   flags: ["write", "denyoom"],
-  acl: ["bitmap"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("offset"), integer("value")],
   handler: setbitHandler,
@@ -46,7 +45,6 @@ export const getbit: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["readonly", "fast"],
-  acl: ["bitmap"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), integer("offset")],
   handler: getbitHandler,
@@ -61,7 +59,6 @@ export const bitcount: CommandSpec = {
   complexity: "O(N) for N bytes examined",
   arity: -2,
   flags: ["readonly"],
-  acl: ["bitmap"],
   history: [ADDED_UNITS],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
@@ -82,7 +79,6 @@ export const bitpos: CommandSpec = {
   complexity: "O(N) for N bytes examined",
   arity: -3,
   flags: ["readonly"],
-  acl: ["bitmap"],
   history: [ADDED_UNITS],
   keys: [keyAt(1, "RO", "access")],
   arguments: [

@@ -13,7 +13,6 @@ const INTERNAL = {
   since: "8.12.0",
   group: "bitmap",
   flags: ["write", "denyoom"],
-  acl: ["bitmap"],
   docFlags: ["syscmd"],
 } as const;
 

@@ -26,7 +26,6 @@ export const digest: CommandSpec = {
   complexity: "O(N) for N bytes",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
   handler: digestHandler,
@@ -42,7 +41,6 @@ export const delex: CommandSpec = {
   complexity: "O(N) for N bytes compared",
   arity: -2,
   flags: ["write", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "delete", "variable_flags")],
   arguments: [
     key("key"),
@@ -66,7 +64,6 @@ export const delifeq: CommandSpec = {
   complexity: "O(N) for N bytes compared",
   arity: 3,
   flags: ["write", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RM", "delete")],
   arguments: [key("key"), string("value")],
   handler: delifeqHandler,

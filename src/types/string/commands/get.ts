@@ -3,15 +3,11 @@
 import type { Call } from "../../../framework/call.ts";
 import {
   type CommandSpec,
-  integer,
   key,
   keyAt,
-  oneOf,
-  OPTIONAL,
   string,
-  token,
-  unixTime,
 } from "../../../framework/spec.ts";
+import { expiryArgument } from "../../_arguments.ts";
 import {
   EXAT,
   PERSIST,
@@ -37,7 +33,6 @@ export const get: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
   handler: (call) => replyString(call, call.lookupRead(1)),
@@ -52,7 +47,6 @@ export const getdel: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["write", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key")],
   handler: getdelHandler,
@@ -67,21 +61,11 @@ export const getex: CommandSpec = {
   complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -2,
   flags: ["write", "fast"],
-  acl: ["string"],
   keys: [{
     ...keyAt(1, "RW", "access", "update"),
     notes: "Changing the TTL is a write.",
   }],
-  arguments: [
-    key("key"),
-    oneOf("expiration", [
-      integer("seconds", { token: "EX" }),
-      integer("milliseconds", { token: "PX" }),
-      unixTime("unix-time-seconds", { token: "EXAT" }),
-      unixTime("unix-time-milliseconds", { token: "PXAT" }),
-      token("persist", "PERSIST"),
-    ], OPTIONAL),
-  ],
+  arguments: [key("key"), expiryArgument("persist")],
   handler: getexHandler,
 };
 
@@ -94,7 +78,6 @@ export const getset: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   replacedBy: "`SET` with `GET`",

@@ -26,7 +26,6 @@ const INCREMENT = {
   group: "string",
   complexity: "O(1)",
   flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "access", "update")],
 } as const;
 

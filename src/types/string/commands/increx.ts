@@ -11,8 +11,8 @@ import {
   OPTIONAL,
   string,
   token,
-  unixTime,
 } from "../../../framework/spec.ts";
+import { expiryArgument } from "../../_arguments.ts";
 import { EXAT, NX, PERSIST, PXAT, readExpiry, XX } from "./_expiry_options.ts";
 import { type IncrexOptions, readIncrexOptions } from "./_increx_options.ts";
 import { FLOATS, INTEGERS, type Numbers } from "./_numbers.ts";
@@ -33,7 +33,6 @@ export const increx: CommandSpec = {
   complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -2,
   flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [
     key("key"),
@@ -56,13 +55,7 @@ export const increx: CommandSpec = {
       summary: "The highest allowed result.",
       optional: true,
     }),
-    oneOf("expiration", [
-      integer("seconds", { token: "EX" }),
-      integer("milliseconds", { token: "PX" }),
-      unixTime("unix-time-seconds", { token: "EXAT" }),
-      unixTime("unix-time-milliseconds", { token: "PXAT" }),
-      token("persist", "PERSIST"),
-    ], OPTIONAL),
+    expiryArgument("persist"),
     token("enx", "ENX", {
       summary: "Keeps a TTL that the key already has.",
       optional: true,

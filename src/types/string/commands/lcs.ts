@@ -25,7 +25,6 @@ export const lcs: CommandSpec = {
   complexity: "O(N*M) for strings of N and M bytes",
   arity: -3,
   flags: ["readonly"],
-  acl: ["string"],
   keys: [keyRange(1, 1, 1, "RO", "access")],
   arguments: [
     key("key1"),

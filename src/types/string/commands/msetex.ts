@@ -12,8 +12,8 @@ import {
   OPTIONAL,
   string,
   token,
-  unixTime,
 } from "../../../framework/spec.ts";
+import { expiryArgument } from "../../_arguments.ts";
 import {
   KEEPTTL,
   NX,
@@ -33,7 +33,6 @@ export const msetex: CommandSpec = {
   complexity: "O(log N) per key, for N keys with a TTL",
   arity: -4,
   flags: ["write", "denyoom"],
-  acl: ["string"],
   tips: ["request_policy:multi_shard", "response_policy:all_succeeded"],
   keys: [{
     flags: ["OW", "update"],
@@ -44,13 +43,7 @@ export const msetex: CommandSpec = {
     integer("numkeys"),
     block("data", [key("key"), string("value")], MULTIPLE),
     oneOf("condition", [token("nx", "NX"), token("xx", "XX")], OPTIONAL),
-    oneOf("expiration", [
-      integer("seconds", { token: "EX" }),
-      integer("milliseconds", { token: "PX" }),
-      unixTime("unix-time-seconds", { token: "EXAT" }),
-      unixTime("unix-time-milliseconds", { token: "PXAT" }),
-      token("keepttl", "KEEPTTL"),
-    ], OPTIONAL),
+    expiryArgument("keepttl"),
   ],
   traits: {
     holdsOneKey: true,

@@ -24,7 +24,6 @@ export const getrange: CommandSpec = {
   complexity: "O(N) for N bytes read",
   arity: 4,
   flags: ["readonly"],
-  acl: ["string"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), integer("start"), integer("end")],
   traits: { duration: "bounded" },
@@ -40,7 +39,6 @@ export const setrange: CommandSpec = {
   complexity: "O(N) for N bytes written, amortized",
   arity: 4,
   flags: ["write", "denyoom"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "update")],
   arguments: [key("key"), integer("offset"), string("value")],
   handler: setrangeHandler,
@@ -48,21 +46,13 @@ export const setrange: CommandSpec = {
 
 /** `SUBSTR` */
 export const substr: CommandSpec = {
+  ...getrange,
   name: "substr",
   summary: "Is the older name of GETRANGE.",
   since: "1.0.0",
-  group: "string",
-  complexity: "O(N) for N bytes read",
-  arity: 4,
-  flags: ["readonly"],
-  acl: ["string"],
   docFlags: ["deprecated"],
   deprecatedSince: "2.0.0",
   replacedBy: "`GETRANGE`",
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), integer("start"), integer("end")],
-  traits: { duration: "bounded" },
-  handler: getrangeHandler,
 };
 
 /** `APPEND` */
@@ -74,7 +64,6 @@ export const append: CommandSpec = {
   complexity: "O(N) for N bytes added, amortized",
   arity: 3,
   flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [key("key"), string("value")],
   handler: appendHandler,
@@ -89,7 +78,6 @@ export const strlen: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["string"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
   handler: strlenHandler,

@@ -51,7 +51,6 @@ export const set: CommandSpec = {
   complexity: "O(1); O(log N) to change one of N TTLs",
   arity: -3,
   flags: ["write", "denyoom"],
-  acl: ["string"],
   history: [
     ["2.6.12", "Accepts `NX`, `XX`, `EX` and `PX`."],
     ["6.0.0", "Accepts `KEEPTTL`."],
@@ -100,7 +99,6 @@ export const setnx: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["write", "denyoom", "fast"],
-  acl: ["string"],
   replacedBy: "`SET` with `NX`",
   deprecatedSince: "2.6.12",
   docFlags: ["deprecated"],
@@ -118,7 +116,6 @@ export const setex: CommandSpec = {
   complexity: "O(log N) for N keys with a TTL",
   arity: 4,
   flags: ["write", "denyoom"],
-  acl: ["string"],
   replacedBy: "`SET` with `EX`",
   deprecatedSince: "2.6.12",
   docFlags: ["deprecated"],
@@ -130,20 +127,12 @@ export const setex: CommandSpec = {
 
 /** `PSETEX` */
 export const psetex: CommandSpec = {
+  ...setex,
   name: "psetex",
   summary: "Writes a string with a TTL in milliseconds.",
   since: "2.6.0",
-  group: "string",
-  complexity: "O(log N) for N keys with a TTL",
-  arity: 4,
-  flags: ["write", "denyoom"],
-  acl: ["string"],
   replacedBy: "`SET` with `PX`",
-  deprecatedSince: "2.6.12",
-  docFlags: ["deprecated"],
-  keys: [keyAt(1, "OW", "update")],
   arguments: [key("key"), integer("milliseconds"), string("value")],
-  traits: { duration: "bounded" },
   handler: psetexHandler,
 };
 

@@ -26,7 +26,6 @@ export const pfadd: CommandSpec = {
   complexity: "O(N) for N elements",
   arity: -2,
   flags: ["write", "denyoom", "fast"],
-  acl: ["hyperloglog"],
   keys: [keyAt(1, "RW", "insert")],
   arguments: [
     key("key"),
@@ -44,7 +43,6 @@ export const pfcount: CommandSpec = {
   complexity: "O(N) for N keys",
   arity: -2,
   flags: ["readonly", "may_replicate"],
-  acl: ["hyperloglog"],
   keys: [{
     ...keyRange(1, -1, 1, "RW", "access"),
     notes: "The estimate is cached in the value, and that write is replicated.",
@@ -63,7 +61,6 @@ export const pfmerge: CommandSpec = {
   complexity: "O(N) for N keys",
   arity: -2,
   flags: ["write", "denyoom"],
-  acl: ["hyperloglog"],
   keys: [
     keyAt(1, "RW", "access", "insert"),
     keyRange(2, -1, 1, "RO", "access"),

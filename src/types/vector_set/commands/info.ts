@@ -33,15 +33,9 @@ export const vcard: CommandSpec = {
 
 /** `VDIM` */
 export const vdim: CommandSpec = {
+  ...vcard,
   name: "vdim",
   summary: "Reports how many components a set's vectors have.",
-  since: "8.0.0",
-  group: "vector_set",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
   handler: vdimHandler,
 };
 
@@ -79,15 +73,9 @@ export const vlinks: CommandSpec = {
 
 /** `VINFO` */
 export const vinfo: CommandSpec = {
+  ...vcard,
   name: "vinfo",
   summary: "Reports a vector set's size, quantization and graph settings.",
-  since: "8.0.0",
-  group: "vector_set",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["readonly", "fast"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key")],
   handler: vinfoHandler,
 };
 

@@ -52,7 +52,6 @@ export const zadd: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
-  acl: ["sortedset"],
   history: [["2.4.0", "Takes several members."], [
     "3.0.2",
     "Accepts `CH`, `INCR`, `NX` and `XX`.",
@@ -84,7 +83,6 @@ export const zincrby: CommandSpec = {
   complexity: "O(log N) for N members",
   arity: 4,
   flags: ["write", "denyoom", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RW", "access", "update")],
   arguments: [key("key"), integer("increment"), string("member")],
   handler: (call) => add(call, ZSET_INCR),

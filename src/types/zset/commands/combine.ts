@@ -67,7 +67,6 @@ export const zdiff: CommandSpec = {
     "O(K*N + M log M) for K inputs, N members in the first and M results",
   arity: -3,
   flags: ["readonly"],
-  acl: ["sortedset"],
   keys: [countedKeys(1, "RO", "access")],
   arguments: [
     integer("numkeys"),
@@ -87,7 +86,6 @@ export const zdiffstore: CommandSpec = {
     "O(K*N + M log M) for K inputs, N members in the first and M results",
   arity: -4,
   flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "OW", "update"), countedKeys(2, "RO", "access")],
   arguments: [
     key("destination"),
@@ -109,7 +107,6 @@ export const zinter: CommandSpec = {
     "O(K*N + M log M) for K inputs, N members in the smallest and M results",
   arity: -3,
   flags: ["readonly"],
-  acl: ["sortedset"],
   history: COUNT_HISTORY,
   keys: [countedKeys(1, "RO", "access")],
   arguments: [
@@ -131,7 +128,6 @@ export const zintercard: CommandSpec = {
   complexity: "O(K*N) for K inputs, the smallest with N members",
   arity: -3,
   flags: ["readonly"],
-  acl: ["sortedset"],
   keys: [countedKeys(1, "RO", "access")],
   arguments: [
     integer("numkeys"),
@@ -146,7 +142,6 @@ const WEIGHTED_STORE = {
   group: "sorted-set",
   arity: -4,
   flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "OW", "update"), countedKeys(2, "RO", "access")],
   arguments: [
     key("destination"),
@@ -173,24 +168,11 @@ export const zinterstore: CommandSpec = {
 
 /** `ZUNION` */
 export const zunion: CommandSpec = {
+  ...zinter,
   name: "zunion",
   summary:
     "Lists the members that are in any of the sorted sets, with combined scores.",
-  since: "6.2.0",
-  group: "sorted-set",
   complexity: "O(N log M) for N input members and M results",
-  arity: -3,
-  flags: ["readonly"],
-  acl: ["sortedset"],
-  history: COUNT_HISTORY,
-  keys: [countedKeys(1, "RO", "access")],
-  arguments: [
-    integer("numkeys"),
-    key("key", MULTIPLE),
-    integer("weight", { token: "WEIGHTS", optional: true, multiple: true }),
-    AGGREGATE,
-    token("withscores", "WITHSCORES", OPTIONAL),
-  ],
   handler: (call) => combine(call, { operation: COMBINE_UNION, countIndex: 1 }),
 };
 

@@ -48,7 +48,6 @@ export const zmove: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -4,
   flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,
@@ -77,7 +76,6 @@ export const bzmove: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom", "blocking"],
-  acl: ["sortedset"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,
@@ -99,7 +97,6 @@ export const zmovemember: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -6,
   flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   keys: KEYS,
   arguments: [
     ...KEY_ARGUMENTS,

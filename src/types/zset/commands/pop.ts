@@ -38,7 +38,6 @@ export const bzmpop: CommandSpec = {
   complexity: "O(K + M log N) for K keys and M of N members",
   arity: -5,
   flags: ["write", "blocking"],
-  acl: ["sortedset"],
   keys: [countedKeys(2, "RW", "access", "delete")],
   arguments: [
     double("timeout"),
@@ -61,7 +60,6 @@ export const bzpopmax: CommandSpec = {
   complexity: "O(K + log N) for K keys and N members",
   arity: -3,
   flags: ["write", "blocking", "fast"],
-  acl: ["sortedset"],
   history: [["6.0.0", "The timeout can have a fraction."]],
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
@@ -71,19 +69,10 @@ export const bzpopmax: CommandSpec = {
 
 /** `BZPOPMIN` */
 export const bzpopmin: CommandSpec = {
+  ...bzpopmax,
   name: "bzpopmin",
   summary:
     "Pops the lowest member of the first non-empty sorted set, waiting if all are empty.",
-  since: "5.0.0",
-  group: "sorted-set",
-  complexity: "O(K + log N) for K keys and N members",
-  arity: -3,
-  flags: ["write", "blocking", "fast"],
-  acl: ["sortedset"],
-  history: [["6.0.0", "The timeout can have a fraction."]],
-  keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
-  arguments: [key("key", MULTIPLE), double("timeout")],
-  traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
   handler: (call) => popBlocking(call, false),
 };
 
@@ -97,7 +86,6 @@ export const zmpop: CommandSpec = {
   complexity: "O(K + M log N) for K keys and M of N members",
   arity: -4,
   flags: ["write"],
-  acl: ["sortedset"],
   keys: [countedKeys(1, "RW", "access", "delete")],
   arguments: [
     integer("numkeys"),
@@ -118,7 +106,6 @@ export const zpopmax: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -2,
   flags: ["write", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RW", "access", "delete")],
   arguments: [key("key"), integer("count", OPTIONAL)],
   traits: { duration: "unbounded" },
@@ -127,17 +114,9 @@ export const zpopmax: CommandSpec = {
 
 /** `ZPOPMIN` */
 export const zpopmin: CommandSpec = {
+  ...zpopmax,
   name: "zpopmin",
   summary: "Takes the lowest members out of a sorted set.",
-  since: "5.0.0",
-  group: "sorted-set",
-  complexity: "O(M log N) for M of N members",
-  arity: -2,
-  flags: ["write", "fast"],
-  acl: ["sortedset"],
-  keys: [keyAt(1, "RW", "access", "delete")],
-  arguments: [key("key"), integer("count", OPTIONAL)],
-  traits: { duration: "unbounded" },
   handler: (call) => popOne(call, false),
 };
 

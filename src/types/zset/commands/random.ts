@@ -34,7 +34,6 @@ export const zrandmember: CommandSpec = {
   complexity: "At most O(M log N) for M of N members",
   arity: -2,
   flags: ["readonly"],
-  acl: ["sortedset"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
@@ -68,7 +67,6 @@ export const zscan: CommandSpec = {
   complexity: "O(COUNT) per call",
   arity: -3,
   flags: ["readonly"],
-  acl: ["sortedset"],
   tips: ["nondeterministic_output"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [

@@ -55,7 +55,6 @@ export const zrange: CommandSpec = {
   complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
-  acl: ["sortedset"],
   history: [["6.2.0", "Accepts `BYLEX`, `BYSCORE`, `LIMIT` and `REV`."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
@@ -83,7 +82,6 @@ const BY_BOUNDS = {
   complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
-  acl: ["sortedset"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   keys: [keyAt(1, "RO", "access")],
@@ -132,7 +130,6 @@ export const zrangestore: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "OW", "update"), keyAt(2, "RO", "access")],
   arguments: [
     key("dst"),
@@ -160,7 +157,6 @@ export const zrevrange: CommandSpec = {
   complexity: "O(log N + M) for M of N members",
   arity: -4,
   flags: ["readonly"],
-  acl: ["sortedset"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   replacedBy: "`ZRANGE` with `REV`",

@@ -25,7 +25,6 @@ export const zcard: CommandSpec = {
   complexity: "O(1)",
   arity: 2,
   flags: ["readonly", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
   handler: zcardHandler,
@@ -40,7 +39,6 @@ export const zcount: CommandSpec = {
   complexity: "O(log N) for N members",
   arity: 4,
   flags: ["readonly", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), double("min"), double("max")],
   handler: (call) => countRange(call, "score"),
@@ -48,15 +46,10 @@ export const zcount: CommandSpec = {
 
 /** `ZLEXCOUNT` */
 export const zlexcount: CommandSpec = {
+  ...zcount,
   name: "zlexcount",
   summary: "Counts the members between two names.",
   since: "2.8.9",
-  group: "sorted-set",
-  complexity: "O(log N) for N members",
-  arity: 4,
-  flags: ["readonly", "fast"],
-  acl: ["sortedset"],
-  keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("min"), string("max")],
   handler: (call) => countRange(call, "lex"),
 };
@@ -70,7 +63,6 @@ export const zmscore: CommandSpec = {
   complexity: "O(N) for N members given",
   arity: -3,
   flags: ["readonly", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member", MULTIPLE)],
   handler: zmscoreHandler,
@@ -85,7 +77,6 @@ export const zrank: CommandSpec = {
   complexity: "O(log N) for N members",
   arity: -3,
   flags: ["readonly", "fast"],
-  acl: ["sortedset"],
   history: [["7.2.0", "Accepts `WITHSCORE`."]],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
@@ -98,21 +89,9 @@ export const zrank: CommandSpec = {
 
 /** `ZREVRANK` */
 export const zrevrank: CommandSpec = {
+  ...zrank,
   name: "zrevrank",
   summary: "Reports a member's position, counted from the highest score.",
-  since: "2.0.0",
-  group: "sorted-set",
-  complexity: "O(log N) for N members",
-  arity: -3,
-  flags: ["readonly", "fast"],
-  acl: ["sortedset"],
-  history: [["7.2.0", "Accepts `WITHSCORE`."]],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [
-    key("key"),
-    string("member"),
-    token("withscore", "WITHSCORE", OPTIONAL),
-  ],
   handler: (call) => replyRank(call, true),
 };
 
@@ -125,7 +104,6 @@ export const zscore: CommandSpec = {
   complexity: "O(1)",
   arity: 3,
   flags: ["readonly", "fast"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member")],
   handler: zscoreHandler,

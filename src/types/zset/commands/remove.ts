@@ -23,7 +23,6 @@ export const zrem: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -3,
   flags: ["write", "fast"],
-  acl: ["sortedset"],
   history: [["2.4.0", "Takes several members."]],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [key("key"), string("member", MULTIPLE)],
@@ -35,7 +34,6 @@ const REMOVE_RANGE = {
   complexity: "At most O(M log N) for M of N members",
   arity: 4,
   flags: ["write"],
-  acl: ["sortedset"],
   keys: [keyAt(1, "RW", "delete")],
 } as const;
 

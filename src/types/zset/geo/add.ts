@@ -30,7 +30,6 @@ export const geoadd: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -5,
   flags: ["write", "denyoom"],
-  acl: ["geo"],
   history: [["6.2.0", "Accepts `NX`, `XX` and `CH`."]],
   keys: [keyAt(1, "RW", "update")],
   arguments: [

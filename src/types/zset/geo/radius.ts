@@ -46,7 +46,6 @@ function searchArguments(anyOptions: ArgumentOptions): ArgumentSpec[] {
 const BY_RADIUS = {
   group: "geo",
   complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
-  acl: ["geo"],
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
   history: [["6.2.0", "Accepts `ANY`."], [

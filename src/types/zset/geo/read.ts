@@ -22,7 +22,6 @@ export const geodist: CommandSpec = {
   complexity: "O(1)",
   arity: -4,
   flags: ["readonly"],
-  acl: ["geo"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
@@ -42,7 +41,6 @@ export const geohash: CommandSpec = {
   complexity: "O(N) for N members given",
   arity: -2,
   flags: ["readonly"],
-  acl: ["geo"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member", { optional: true, multiple: true })],
   handler: geohashHandler,
@@ -50,16 +48,9 @@ export const geohash: CommandSpec = {
 
 /** `GEOPOS` */
 export const geopos: CommandSpec = {
+  ...geohash,
   name: "geopos",
   summary: "Reads the coordinates of members.",
-  since: "3.2.0",
-  group: "geo",
-  complexity: "O(N) for N members given",
-  arity: -2,
-  flags: ["readonly"],
-  acl: ["geo"],
-  keys: [keyAt(1, "RO", "access")],
-  arguments: [key("key"), string("member", { optional: true, multiple: true })],
   handler: geoposHandler,
 };
 

@@ -36,6 +36,14 @@ const BY = oneOf("by", [
   ], { since: "9.0.0" }),
 ]);
 
+const ORDER_AND_COUNT = [
+  oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
+  block("count-block", [
+    integer("count", { token: "COUNT" }),
+    token("any", "ANY", OPTIONAL),
+  ], OPTIONAL),
+];
+
 const SEARCH_HISTORY: CommandSpec["history"] = [
   ["7.0.0", "Units can be in upper case."],
   ["9.0.0", "Accepts `BYPOLYGON`."],
@@ -50,18 +58,13 @@ export const geosearch: CommandSpec = {
   complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   arity: -7,
   flags: ["readonly"],
-  acl: ["geo"],
   history: SEARCH_HISTORY,
   keys: [keyAt(1, "RO", "access")],
   arguments: [
     key("key"),
     FROM,
     BY,
-    oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
-    block("count-block", [
-      integer("count", { token: "COUNT" }),
-      token("any", "ANY", OPTIONAL),
-    ], OPTIONAL),
+    ...ORDER_AND_COUNT,
     token("withcoord", "WITHCOORD", OPTIONAL),
     token("withdist", "WITHDIST", OPTIONAL),
     token("withhash", "WITHHASH", OPTIONAL),
@@ -79,7 +82,6 @@ export const geosearchstore: CommandSpec = {
   complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   arity: -8,
   flags: ["write", "denyoom"],
-  acl: ["geo"],
   history: SEARCH_HISTORY,
   keys: [keyAt(1, "OW", "update"), keyAt(2, "RO", "access")],
   arguments: [
@@ -87,11 +89,7 @@ export const geosearchstore: CommandSpec = {
     key("source", { keySpecIndex: 1 }),
     FROM,
     BY,
-    oneOf("order", [token("asc", "ASC"), token("desc", "DESC")], OPTIONAL),
-    block("count-block", [
-      integer("count", { token: "COUNT" }),
-      token("any", "ANY", OPTIONAL),
-    ], OPTIONAL),
+    ...ORDER_AND_COUNT,
     token("storedist", "STOREDIST", OPTIONAL),
   ],
   handler: (call) =>
