@@ -86,11 +86,11 @@ export interface TypeTraits {
   /** The class of the type's own keyspace events. */
   readonly eventClass: EventClass;
   /** Undefined for a type of the Redis server itself. */
-  readonly module: RedisModule | undefined;
+  readonly module?: RedisModule;
   /** Undefined if every server can be sent the values, if only as strings. */
-  readonly oldestServer: OldestServer | undefined;
+  readonly oldestServer?: OldestServer;
   /** Undefined if only whole keys expire. */
-  readonly expiringElements: ExpiringElements | undefined;
+  readonly expiringElements?: ExpiringElements;
   /** Writes may change parts of a value, such as consumer groups, that count as no change of the key. */
   readonly changesUncounted?: boolean;
 }

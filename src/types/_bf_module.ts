@@ -20,7 +20,6 @@ export const BF_MODULE_TYPE = {
   encodings: "raw",
   eventClass: "module",
   module: BF_MODULE,
-  expiringElements: undefined,
   isReplicatedAsText: false,
   copy: copyAndSendValue,
 } as const satisfies Partial<DataType>;

@@ -2,7 +2,6 @@
 
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
-import type { CommandEntry } from "../../framework/entries.ts";
 import * as errors from "../../framework/errors.ts";
 import { replyUnknownSubcommand } from "../../framework/help.ts";
 import {
@@ -11,6 +10,7 @@ import {
   OPTIONAL,
   string,
 } from "../../framework/spec.ts";
+import { entryAt } from "../server/command_keys.ts";
 
 const GENPASS_BITS_DEFAULT = 256;
 const GENPASS_BITS_MAX = 4096;
@@ -108,7 +108,7 @@ function aclDryrunHandler(call: Call): void {
     reply.error(`ERR User '${call.argPrinted(2)}' not found`);
     return;
   }
-  const entry = entryOf(call);
+  const entry = entryAt(call, DRYRUN_OFFSET);
   if (entry === undefined) {
     const name = call.argPrinted(DRYRUN_OFFSET);
     reply.error(`ERR Command '${name}' not found`);
@@ -140,16 +140,4 @@ function aclDryrunHandler(call: Call): void {
   reply.text(
     `User ${user.name} has no permissions to access the '${object}' ${denial.reason}`,
   );
-}
-
-/** The command asked about, or its subcommand where it has some. */
-function entryOf(call: Call): CommandEntry | undefined {
-  const { names } = call.services.table;
-  const entry = names.get(lowerCase(call.argText(DRYRUN_OFFSET)));
-  if (
-    entry === undefined || entry.subcommands.length === 0 ||
-    call.argc === DRYRUN_OFFSET + 1
-  ) return entry;
-  const sub = lowerCase(call.argText(DRYRUN_OFFSET + 1));
-  return entry.subcommands.find(({ spec }) => spec.name === sub);
 }

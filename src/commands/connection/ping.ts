@@ -9,10 +9,7 @@ import {
 } from "../../framework/spec.ts";
 import * as errors from "../../framework/errors.ts";
 import { databasesAt } from "../../framework/database_positions.ts";
-
-/** The range of C's int, which Redis keeps a database's number in. */
-const INT_MIN = -2147483648;
-const INT_MAX = 2147483647;
+import { databaseOrReply } from "../generic/copy.ts";
 
 /** `PING` */
 export const ping: CommandSpec = {
@@ -87,18 +84,8 @@ function replyLikeMessage(call: Call): void {
 }
 
 function selectHandler(call: Call): void {
-  const index = call.needInteger(1);
-  if (index === undefined) return;
-  if (index < INT_MIN || index > INT_MAX) {
-    call.reply.error(
-      `ERR value is out of range, value must between ${INT_MIN} and ${INT_MAX}`,
-    );
-    return;
-  }
-  if (index < 0 || index >= call.keyspace.databases) {
-    call.reply.error(errors.DB_OUT_OF_RANGE);
-    return;
-  }
-  call.db = call.client.db = Number(index);
+  const db = databaseOrReply(call, 1);
+  if (db === undefined) return;
+  call.db = call.client.db = db;
   call.reply.ok();
 }

@@ -18,6 +18,7 @@ import {
   withOwnDatabase,
 } from "../../framework/database_positions.ts";
 
+/** The range of C's int, which Redis keeps a database's number in. */
 const INT32_MIN = -(2 ** 31);
 const INT32_MAX = 2 ** 31 - 1;
 
@@ -70,7 +71,7 @@ export const move: CommandSpec = {
 };
 
 /** The database an argument names; if there is none, replies and returns undefined. */
-function databaseOrReply(call: Call, index: number): number | undefined {
+export function databaseOrReply(call: Call, index: number): number | undefined {
   const value = needRounded(call, index);
   if (value === undefined) return undefined;
   if (value < INT32_MIN || value > INT32_MAX) {

@@ -30,7 +30,7 @@ export const del: CommandSpec = {
   handler: delHandler,
 };
 
-/** `UNLINK` */
+/** `UNLINK`. How soon the memory of large values is given back is the key space's matter. */
 export const unlink: CommandSpec = {
   ...del,
   name: "unlink",
@@ -38,7 +38,6 @@ export const unlink: CommandSpec = {
   since: "4.0.0",
   complexity: "O(N) for N keys",
   flags: ["write", "fast"],
-  handler: unlinkHandler,
 };
 
 /** `EXISTS` */
@@ -98,11 +97,6 @@ function delHandler(call: Call): void {
   }
   if (effect !== undefined && deleted > 0) call.rewrite(effect);
   call.reply.integer(deleted);
-}
-
-/** How soon the memory of large values is given back is the key space's matter. */
-function unlinkHandler(call: Call): void {
-  delHandler(call);
 }
 
 function existsHandler(call: Call): void {

@@ -195,10 +195,7 @@ function setExpiry(
   call.keyspace.need(call.x.setExpiry(call.db, entry, whenMs));
   call.addDirty(1);
   if (call.services.effects.isRecording && !isCanonical) {
-    const conditions = Array.from(
-      { length: call.argc - 3 },
-      (_, index) => call.effectArg(index + 3),
-    );
+    const conditions = call.effectArgs(3);
     call.rewrite(["PEXPIREAT", call.effectArg(1), whenMs, ...conditions]);
   }
   // A client that hears of its own commands' events has the reply first here, as in Redis.

@@ -342,15 +342,6 @@ function dropExpired(
 /** Propagates the command with the time at which the key expires. */
 function propagateAbsolute(call: Call, whenMs: bigint): void {
   if (!call.services.effects.isRecording) return;
-  const others = Array.from(
-    { length: call.argc - 3 },
-    (_, index) => call.effectArg(index + 3),
-  );
-  call.rewrite([
-    call.effectArg(0),
-    call.effectArg(1),
-    whenMs,
-    ...others,
-    "ABSTTL",
-  ]);
+  const [name, key, , ...others] = call.effectArgs();
+  call.rewrite([name, key, whenMs, ...others, "ABSTTL"]);
 }

@@ -22,7 +22,7 @@ export const ttl: CommandSpec = {
   ...TTL,
   tips: ["nondeterministic_output"],
   history: [["2.8.0", "A missing key gives -2."]],
-  handler: ttlHandler,
+  handler: (call) => replyExpiry(call, "left", "s"),
 };
 
 /** `PTTL` */
@@ -33,7 +33,7 @@ export const pttl: CommandSpec = {
   ...TTL,
   tips: ["nondeterministic_output"],
   history: [["2.8.0", "A missing key gives -2."]],
-  handler: pttlHandler,
+  handler: (call) => replyExpiry(call, "left", "ms"),
 };
 
 /** `EXPIRETIME` */
@@ -42,7 +42,7 @@ export const expiretime: CommandSpec = {
   summary: "Reports when a key expires, in Unix seconds.",
   since: "7.0.0",
   ...TTL,
-  handler: expiretimeHandler,
+  handler: (call) => replyExpiry(call, "absolute", "s"),
 };
 
 /** `PEXPIRETIME` */
@@ -51,7 +51,7 @@ export const pexpiretime: CommandSpec = {
   summary: "Reports when a key expires, in Unix milliseconds.",
   since: "7.0.0",
   ...TTL,
-  handler: pexpiretimeHandler,
+  handler: (call) => replyExpiry(call, "absolute", "ms"),
 };
 
 /** The reply for a key that is not there. */
@@ -59,54 +59,21 @@ const NO_KEY = -2;
 /** The reply for a key that does not expire. */
 const NO_EXPIRY = -1n;
 
-/**
- * When the key expires, milliseconds of Unix time; if there is nothing to tell,
- * replies and returns undefined.
- */
-function expiryOrReply(call: Call): bigint | undefined {
-  const entry = call.keyspace.peekCounted(
-    call.db,
-    call.argPtr(1),
-    call.argLength(1),
-  );
-  if (entry === 0) {
-    call.reply.integer(NO_KEY);
-    return undefined;
+/** Replies with the time that the key has left, or with its Unix time of expiry. */
+function replyExpiry(
+  call: Call,
+  time: "left" | "absolute",
+  unit: "s" | "ms",
+): void {
+  const { db, keyspace, reply, x } = call;
+  const entry = keyspace.peekCounted(db, call.argPtr(1), call.argLength(1));
+  if (entry === 0) return reply.integer(NO_KEY);
+  let ms = x.expiryOf(entry);
+  if (ms === NO_EXPIRY) return reply.bigInteger(NO_EXPIRY);
+  if (time === "left") {
+    ms -= bigNowMs(call);
+    if (ms < 0n) ms = 0n;
   }
-  const whenMs = call.x.expiryOf(entry);
-  if (whenMs !== NO_EXPIRY) return whenMs;
-  call.reply.bigInteger(NO_EXPIRY);
-  return undefined;
-}
-
-/** Half a second and more counts as one. */
-function roundToSeconds(milliseconds: bigint): bigint {
-  return (milliseconds + 500n) / 1000n;
-}
-
-/** Milliseconds until then. */
-function left(call: Call, whenMs: bigint): bigint {
-  const milliseconds = whenMs - bigNowMs(call);
-  return milliseconds < 0n ? 0n : milliseconds;
-}
-
-function ttlHandler(call: Call): void {
-  const whenMs = expiryOrReply(call);
-  if (whenMs === undefined) return;
-  call.reply.bigInteger(roundToSeconds(left(call, whenMs)));
-}
-
-function pttlHandler(call: Call): void {
-  const whenMs = expiryOrReply(call);
-  if (whenMs !== undefined) call.reply.bigInteger(left(call, whenMs));
-}
-
-function expiretimeHandler(call: Call): void {
-  const whenMs = expiryOrReply(call);
-  if (whenMs !== undefined) call.reply.bigInteger(roundToSeconds(whenMs));
-}
-
-function pexpiretimeHandler(call: Call): void {
-  const whenMs = expiryOrReply(call);
-  if (whenMs !== undefined) call.reply.bigInteger(whenMs);
+  // Half a second and more counts as one.
+  reply.bigInteger(unit === "s" ? (ms + 500n) / 1000n : ms);
 }

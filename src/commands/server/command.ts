@@ -10,7 +10,7 @@ import {
   pattern,
   string,
 } from "../../framework/spec.ts";
-import { commandDocs, commandInfo, replyInfo } from "./command_info.ts";
+import { commandDocs, commandInfo } from "./command_info.ts";
 import { commandGetkeys, commandGetkeysandflags } from "./command_keys.ts";
 
 const commandCount: CommandSpec = {
@@ -69,16 +69,8 @@ export const command: CommandSpec = {
     commandInfo,
     commandList,
   ],
-  handler: commandHandler,
+  handler: commandInfo.handler,
 };
-
-function commandHandler(call: Call): void {
-  const { commands } = call.services.table;
-  call.reply.array(commands.length);
-  for (const entry of commands) {
-    replyInfo(call.reply, call.services.table, entry);
-  }
-}
 
 function commandListHandler(call: Call): void {
   let isListed: (entry: CommandEntry) => boolean = () => true;

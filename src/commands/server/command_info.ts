@@ -49,7 +49,8 @@ export const commandDocs: CommandSpec = {
 
 function commandInfoHandler(call: Call): void {
   const { reply, services: { table } } = call;
-  if (call.argc === 2) {
+  // COMMAND without a subcommand comes here too.
+  if (call.argc <= 2) {
     reply.array(table.commands.length);
     for (const entry of table.commands) replyInfo(reply, table, entry);
     return;
@@ -79,7 +80,7 @@ function commandDocsHandler(call: Call): void {
 // ---------------------------------------------------------------------- info
 
 /** A command as `COMMAND` and `COMMAND INFO` describe it. */
-export function replyInfo(
+function replyInfo(
   reply: Reply,
   table: CommandTable,
   entry: CommandEntry,

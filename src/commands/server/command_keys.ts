@@ -5,6 +5,7 @@ import type { Call } from "../../framework/call.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 
 /** `COMMAND GETKEYS` */
 export const commandGetkeys: CommandSpec = {
@@ -37,7 +38,7 @@ const OFFSET = 2;
 
 function replyKeys(call: Call, withFlags: boolean): void {
   const { reply } = call;
-  const spec = specOf(call);
+  const spec = entryAt(call, OFFSET)?.spec;
   const argc = call.argc - OFFSET;
   if (spec === undefined) return reply.error("ERR Invalid command specified");
   if (!hasKeys(spec)) {
@@ -62,11 +63,11 @@ function replyKeys(call: Call, withFlags: boolean): void {
   }
 }
 
-/** The command asked about, or its subcommand where it has some. */
-function specOf(call: Call): CommandSpec | undefined {
-  const entry = call.services.table.names.get(lowerCase(call.argText(OFFSET)));
-  if (entry === undefined || entry.subcommands.length === 0) return entry?.spec;
-  if (call.argc === OFFSET + 1) return entry.spec;
-  const sub = lowerCase(call.argText(OFFSET + 1));
-  return entry.subcommands.find(({ spec }) => spec.name === sub)?.spec;
+/** The command that the arguments from `offset` on call, or its subcommand where it has some. */
+export function entryAt(call: Call, offset: number): CommandEntry | undefined {
+  const entry = call.services.table.names.get(lowerCase(call.argText(offset)));
+  if (entry === undefined || entry.subcommands.length === 0) return entry;
+  if (call.argc === offset + 1) return entry;
+  const sub = lowerCase(call.argText(offset + 1));
+  return entry.subcommands.find(({ spec }) => spec.name === sub);
 }

@@ -24,8 +24,6 @@ export const HASH: DataType = {
     [ENCODING_PAGED]: "hashtable",
   },
   eventClass: "hash",
-  module: undefined,
-  oldestServer: undefined,
   expiringElements: {
     noun: "fields",
     removeCommand: "HDEL",

@@ -19,8 +19,6 @@ export const JSON_DOCUMENT: DataType = {
     valkeyName: "json",
     typeNames: ["ReJSON-RL"],
   },
-  oldestServer: undefined,
-  expiringElements: undefined,
   isReplicatedAsText: true,
   commands: JSON_COMMANDS,
   groups: { json: "JSON" },

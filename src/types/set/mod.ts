@@ -25,8 +25,6 @@ export const SET: DataType = {
     [ENCODING_PAGED]: "hashtable",
   },
   eventClass: "set",
-  module: undefined,
-  oldestServer: undefined,
   expiringElements: {
     areRemovedBeforeWrites: true,
     noun: "members",

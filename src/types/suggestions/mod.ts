@@ -24,7 +24,6 @@ export const SUGGESTIONS: DataType = {
     infoField: "suggestion_dictionaries",
     count: (x) => x.suggestionsTotal(),
   },
-  expiringElements: undefined,
   isReplicatedAsText: false,
   commands: [ftSugadd, ftSugdel, ftSugget, ftSuglen],
   groups: { suggestion: "Suggestions" },

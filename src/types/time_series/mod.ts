@@ -34,7 +34,6 @@ export const TIME_SERIES: DataType = {
     infoField: "time_series",
     count: (x) => x.timeSeriesTotal(),
   },
-  expiringElements: undefined,
   isReplicatedAsText: false,
   commands: [
     ...[tsAdd, tsAlter, tsCreate, tsCreaterule, tsDecrby, tsDel, tsDeleterule],

@@ -24,7 +24,6 @@ export const VECTOR_SET: DataType = {
     infoField: "vector_sets",
     count: (x) => x.vectorSetTotal(),
   },
-  expiringElements: undefined,
   isReplicatedAsText: false,
   commands: VECTOR_SET_COMMANDS,
   groups: { vector_set: "Vector sets" },

@@ -10,6 +10,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
+import { counting, reading } from "../../_handlers.ts";
 
 /** `ARLEN` */
 export const arlen: CommandSpec = {
@@ -22,7 +23,7 @@ export const arlen: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
-  handler: arlenHandler,
+  handler: reading(TYPE_ARRAY, ({ x }, entry) => x.arrayLengthReply(entry)),
 };
 
 /** `ARCOUNT` */
@@ -31,7 +32,7 @@ export const arcount: CommandSpec = {
   name: "arcount",
   summary: "Counts an array's values, without holes.",
   complexity: "O(1)",
-  handler: arcountHandler,
+  handler: counting(TYPE_ARRAY, (x, entry) => x.arrayValues(entry) >>> 0),
 };
 
 /** `ARINFO` */
@@ -47,17 +48,6 @@ export const arinfo: CommandSpec = {
   arguments: [key("key"), token("full", "FULL", OPTIONAL)],
   handler: arinfoHandler,
 };
-
-function arlenHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ARRAY);
-  if (entry !== WRONG) call.x.arrayLengthReply(entry);
-}
-
-function arcountHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ARRAY);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : call.x.arrayValues(entry) >>> 0);
-}
 
 function arinfoHandler(call: Call): void {
   const { argc, reply } = call;

@@ -9,6 +9,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
+import { reading } from "../../_handlers.ts";
 import { changeArray, INVALID_INDEX } from "./_array.ts";
 import { TYPE_ARRAY } from "../../../core/mod.ts";
 
@@ -66,7 +67,7 @@ export const arnext: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
-  handler: arnextHandler,
+  handler: reading(TYPE_ARRAY, ({ x }, entry) => x.arrayNextReply(entry, 1)),
 };
 
 function arinsertHandler(call: Call): void {
@@ -113,9 +114,4 @@ function arseekHandler(call: Call): void {
   keyspace.need(x.arraySeek(db, entry, 2));
   call.notify("array", "arseek", 1);
   reply.integer(1);
-}
-
-function arnextHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ARRAY);
-  if (entry !== WRONG) call.x.arrayNextReply(entry, 1);
 }

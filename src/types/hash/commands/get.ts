@@ -9,6 +9,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
+import { counting } from "../../_handlers.ts";
 import { FIELD_FOUND, findField } from "./_fields.ts";
 
 /** `HGET` */
@@ -64,7 +65,7 @@ export const hlen: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: hlenHandler,
+  handler: counting(TYPE_HASH, (x, entry) => x.hashCount(entry)),
 };
 
 /** `HSTRLEN` */
@@ -150,13 +151,6 @@ function hexistsHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_HASH);
   if (entry === WRONG) return;
   call.reply.flag(findField(call, entry, 2) === FIELD_FOUND);
-}
-
-function hlenHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_HASH);
-  if (entry === WRONG) return;
-  if (entry === 0) return call.reply.integer(0);
-  call.reply.integer(call.x.hashCount(entry));
 }
 
 function hstrlenHandler(call: Call): void {

@@ -17,7 +17,12 @@ import {
 import { type ByteString, decodeText } from "../../../base/byte_string.ts";
 import { storedPath } from "../fields.ts";
 import type { Call } from "../../../framework/call.ts";
-import { JsonError, NO_KEY, WRONG_KEY_TYPE } from "./_errors.ts";
+import {
+  JsonError,
+  NO_KEY,
+  NOT_AN_INTEGER,
+  WRONG_KEY_TYPE,
+} from "./_errors.ts";
 import { TYPE_JSON } from "../../../core/mod.ts";
 
 /** The path of a command that was given none. */
@@ -97,6 +102,14 @@ export function valuesAt(
 /** An argument that may be one of some words; empty if it is longer than any. */
 export function shortText(call: Call, index: number): string {
   return call.argLength(index) > WORD_BYTES_MAX ? "" : call.argText(index);
+}
+
+/** The integer at an argument, which is rounded beyond 2^53; 0 if it is left out. */
+export function integerAt(call: Call, index: number): number {
+  if (index >= call.argc) return 0;
+  const value = call.argInteger(index);
+  if (value === undefined) throw new JsonError(NOT_AN_INTEGER);
+  return Number(value);
 }
 
 /** The JSON value at an argument. */

@@ -61,8 +61,8 @@ export function replying(handler: Handler): Handler {
       // A write may run again when memory has been freed.
       const isWrite = (call.entry.flagBits & FLAG_BITS.write) !== 0;
       if (isWrite && error instanceof OutOfMemory) throw error;
-      const message = messageOf(error);
-      replyMessage(call, message);
+      // Paths and values in messages may be any text.
+      call.reply.error(fromText(messageOf(error)));
     } finally {
       json.end();
     }
@@ -81,7 +81,6 @@ function messageOf(error: unknown): string {
   throw error;
 }
 
-/** Paths and values in messages may be any text. */
-function replyMessage(call: Call, message: string): void {
-  call.reply.error(fromText(message));
+export function wrongArity(call: Call): JsonError {
+  return new JsonError(errors.wrongArity(call.entry.fullName));
 }

@@ -8,7 +8,6 @@ import {
   type JsonValue,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -22,6 +21,7 @@ import {
 import {
   changeEach,
   type ChangeOptions,
+  integerAt,
   needDocumentEntry,
   pathAt,
   shortText,
@@ -34,6 +34,7 @@ import {
   replying,
   RESP3_ONLY,
   WRONG_REPLY_FORMAT,
+  wrongArity,
 } from "./_errors.ts";
 import {
   isResp3,
@@ -119,13 +120,6 @@ function isArray(value: JsonValue): value is JsonArray {
   return Array.isArray(value);
 }
 
-/** The integer at an argument; beyond 2^53 about. */
-function integerAt(call: Call, index: number): number {
-  const value = call.argInteger(index);
-  if (value === undefined) throw new JsonError(NOT_AN_INTEGER);
-  return Number(value);
-}
-
 /**
  * Changes the arrays that a path names, and replies how long each is then; for
  * a legacy path, the one that was changed last.
@@ -178,9 +172,7 @@ function arrinsertHandler(call: Call): void {
 }
 
 function arrtrimHandler(call: Call): void {
-  if (call.argc > 5) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
+  if (call.argc > 5) throw wrongArity(call);
   const start = integerAt(call, 3);
   const stop = integerAt(call, 4);
   changeArrays(call, (edit, array) => {

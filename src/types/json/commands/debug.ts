@@ -8,7 +8,6 @@ import {
 } from "../../../json/mod.ts";
 import { lowerCase } from "../../../base/byte_string.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -17,7 +16,7 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import { pathText, readDocument, shortText, valuesAt } from "./_documents.ts";
-import { JsonError, NO_PATH, replying } from "./_errors.ts";
+import { JsonError, NO_PATH, replying, wrongArity } from "./_errors.ts";
 import { replyEach, replyResp } from "./_replies.ts";
 
 /** `JSON.RESP` */
@@ -86,9 +85,7 @@ function debugHandler(call: Call): void {
   if (subcommand !== "memory") {
     throw new JsonError("ERR unknown subcommand - try `JSON.DEBUG HELP`");
   }
-  if (call.argc < 3) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
+  if (call.argc < 3) throw wrongArity(call);
   debugMemory(call);
 }
 

@@ -11,7 +11,6 @@ import {
   needText,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
   key,
@@ -33,6 +32,7 @@ import {
   replying,
   RESP3_ONLY,
   WRONG_REPLY_FORMAT,
+  wrongArity,
 } from "./_errors.ts";
 import {
   isResp3,
@@ -92,9 +92,7 @@ interface GetOptions {
 
 /** The value of the option at an argument. */
 function optionText(call: Call, index: number): string {
-  if (index >= call.argc) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
+  if (index >= call.argc) throw wrongArity(call);
   if (call.argLength(index) > OPTION_BYTES_MAX) {
     throw new JsonError("ERR option too long");
   }
@@ -218,20 +216,11 @@ function mgetHandler(call: Call): void {
       replyWhole(call, entry, path);
       continue;
     }
-    const value = isDocument
-      ? valueIfAny(json.of(entry), path, json.work)
+    const found = isDocument
+      ? path.values(json.of(entry).root, json.work)
       : undefined;
+    const value = path.isLegacy ? found?.[0] : found;
     if (value === undefined) reply.null();
     else replyJson(call, value);
   }
-}
-
-/** Undefined where a legacy path leads nowhere. */
-function valueIfAny(
-  { root }: JsonDocument,
-  path: JsonPath,
-  work: JsonWork,
-): JsonValue | undefined {
-  const found = path.values(root, work);
-  return path.isLegacy ? found[0] : found;
 }

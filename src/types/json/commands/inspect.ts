@@ -11,7 +11,6 @@ import {
   type JsonWork,
 } from "../../../json/mod.ts";
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
@@ -21,13 +20,19 @@ import {
   OPTIONAL,
   string,
 } from "../../../framework/spec.ts";
-import { pathText, readDocument, valueAt, valuesAt } from "./_documents.ts";
+import {
+  integerAt,
+  pathText,
+  readDocument,
+  valueAt,
+  valuesAt,
+} from "./_documents.ts";
 import {
   JsonError,
   NO_PATH,
   noPathOr,
-  NOT_AN_INTEGER,
   replying,
+  wrongArity,
   wrongValueType,
 } from "./_errors.ts";
 import { replyEach, replyKeys, replyMatches } from "./_replies.ts";
@@ -128,23 +133,13 @@ function indexIn(
   return -1;
 }
 
-/** The integer at an argument that may be left out. */
-function optionalInteger(call: Call, index: number): number {
-  if (index >= call.argc) return 0;
-  const value = call.argInteger(index);
-  if (value === undefined) throw new JsonError(NOT_AN_INTEGER);
-  return Number(value);
-}
-
 function arrindexHandler(call: Call): void {
   const { reply, services: { json: { work } } } = call;
   const range = {
-    start: optionalInteger(call, 4),
-    stop: optionalInteger(call, 5),
+    start: integerAt(call, 4),
+    stop: integerAt(call, 5),
   };
-  if (call.argc > 6) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
+  if (call.argc > 6) throw wrongArity(call);
   const document = readDocument(call, 1);
   const given = valueAt(call, 3).toValue();
   const value = isContainer(given) ? forReadingWhole(given) : given;

@@ -40,7 +40,13 @@ import {
   shortText,
   valueAt,
 } from "./_documents.ts";
-import { JsonError, NEW_AT_ROOT, NO_PATH, replying } from "./_errors.ts";
+import {
+  JsonError,
+  NEW_AT_ROOT,
+  NO_PATH,
+  replying,
+  wrongArity,
+} from "./_errors.ts";
 import { perKey } from "../../../framework/forwarding_policy.ts";
 
 /** `JSON.SET` */
@@ -129,18 +135,14 @@ function optionsFrom(
     if (isSet && condition === undefined && isCondition(word)) {
       condition = word;
     } else if (word === "format") {
-      if (++i === call.argc) {
-        throw new JsonError(errors.wrongArity(call.entry.fullName));
-      }
+      if (++i === call.argc) throw wrongArity(call);
       const format = shortText(call, i);
       isBson = format === "BSON";
       if (!isBson && format !== "STRING" && format !== "JSON") {
         throw new JsonError("ERR wrong format");
       }
     } else if (word === "fpha" && (isSet || call.isReplay)) {
-      if (++i === call.argc) {
-        throw new JsonError(errors.wrongArity(call.entry.fullName));
-      }
+      if (++i === call.argc) throw wrongArity(call);
       floatFormat = lowerCase(shortText(call, i));
       if (!FLOAT_FORMATS.has(floatFormat)) {
         throw new JsonError("ERR invalid FPHA type");
@@ -342,9 +344,7 @@ function act(call: Call, action: Action): Outcome {
 }
 
 function msetHandler(call: Call): void {
-  if (call.argc % 3 !== 1) {
-    throw new JsonError(errors.wrongArity(call.entry.fullName));
-  }
+  if (call.argc % 3 !== 1) throw wrongArity(call);
   const actions: Action[] = [];
   for (let i = 1; i < call.argc; i += 3) actions.push(actionAt(call, i));
   const outcomes: Outcome[] = [];

@@ -1,7 +1,5 @@
 /** Pops that wait for an element. */
 
-import { type Call, WRONG } from "../../../framework/call.ts";
-import { readTimeout } from "../../../framework/timeout.ts";
 import {
   type CommandSpec,
   double,
@@ -10,12 +8,11 @@ import {
   keyRange,
   MULTIPLE,
 } from "../../../framework/spec.ts";
-import { popElements, whereArgument } from "./_lists.ts";
-import { popFromFirst } from "./pop.ts";
-import { TYPE_LIST } from "../../../core/mod.ts";
+import { whereArgument } from "./_lists.ts";
+import { LISTS } from "./pop.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
 import { countedKeys } from "../../_arguments.ts";
-import { readMultiPop, waitToPop } from "../../_pops.ts";
+import { blockingMultiPop, blockingPop } from "../../_pops.ts";
 
 const BLOCKING_POP = {
   group: "list",
@@ -39,7 +36,7 @@ export const blpop: CommandSpec = {
   since: "2.0.0",
   ...BLOCKING_POP,
   history: [["6.0.0", "The timeout can have a fraction."]],
-  handler: (call) => blockingPop(call, true),
+  handler: (call) => blockingPop(call, LISTS, true),
 };
 
 /** `BRPOP` */
@@ -50,7 +47,7 @@ export const brpop: CommandSpec = {
   since: "2.0.0",
   ...BLOCKING_POP,
   history: [["6.0.0", "The timeout can have a fraction."]],
-  handler: (call) => blockingPop(call, false),
+  handler: (call) => blockingPop(call, LISTS, false),
 };
 
 /** `BLMPOP` */
@@ -72,33 +69,5 @@ export const blmpop: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
   ],
   traits: { timeoutMs: secondsAt(1), spanning: "first pop" },
-  handler: blmpopHandler,
+  handler: (call) => blockingMultiPop(call, LISTS),
 };
-
-function blockingPop(call: Call, isLeft: boolean): void {
-  const { reply, x } = call;
-  const last = call.argc - 1;
-  const timeoutMs = readTimeout(call, last);
-  if (timeoutMs === undefined) return;
-  for (let index = 1; index < last; index++) {
-    const entry = call.lookupWriteOf(index, TYPE_LIST);
-    if (entry === WRONG) return;
-    if (entry === 0) continue;
-    reply.array(2);
-    reply.bulk(x.argPtr(index), x.argLength(index));
-    popElements(call, entry, index, isLeft, 1);
-    call.rewrite([isLeft ? "LPOP" : "RPOP", call.effectArg(index)]);
-    return;
-  }
-  waitToPop(call, TYPE_LIST, { firstKey: 1, keyCount: last - 1 }, timeoutMs);
-}
-
-function blmpopHandler(call: Call): void {
-  const wanted = readMultiPop(call, 2, "left", "right");
-  if (wanted === undefined) return;
-  const timeoutMs = readTimeout(call, 1);
-  if (timeoutMs === undefined) return;
-  if (!popFromFirst(call, wanted)) {
-    waitToPop(call, TYPE_LIST, wanted, timeoutMs);
-  }
-}

@@ -154,13 +154,7 @@ function blmoveHandler(call: Call): void {
   const toLeft = readIsLeft(call, 4);
   if (toLeft === undefined) return;
   if (!blockingMove(call, 5, fromLeft, toLeft) || call.isRewritten) return;
-  call.rewrite([
-    "LMOVE",
-    call.effectArg(1),
-    call.effectArg(2),
-    call.effectArg(3),
-    call.effectArg(4),
-  ]);
+  call.rewrite(["LMOVE", ...call.effectArgs(1, 4)]);
 }
 
 function brpoplpushHandler(call: Call): void {

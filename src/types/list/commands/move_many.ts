@@ -134,7 +134,7 @@ function blmovemHandler(call: Call): void {
   if (!moveMany(call, source, wanted, count)) return;
   call.rewrite([
     "LMOVEM",
-    ...[1, 2, 3, 4].map((index) => call.effectArg(index)),
+    ...call.effectArgs(1, 4),
     "EXACTLY",
     count,
     wanted.isBulk ? "BULK" : "OBO",

@@ -12,7 +12,7 @@ import {
 import { popElements, whereArgument } from "./_lists.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
 import { countedKeys } from "../../_arguments.ts";
-import { type MultiPop, readMultiPop } from "../../_pops.ts";
+import { multiPop, type PoppedType, readPopCount } from "../../_pops.ts";
 
 const POP = {
   group: "list",
@@ -64,7 +64,7 @@ export const lmpop: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
   ],
   traits: { spanning: "first pop" },
-  handler: lmpopHandler,
+  handler: (call) => multiPop(call, LISTS),
 };
 
 function pop(call: Call, isLeft: boolean): void {
@@ -74,14 +74,7 @@ function pop(call: Call, isLeft: boolean): void {
     return;
   }
   const hasCount = call.argc === 3;
-  const count = hasCount
-    ? call.needIntegerIn(
-      2,
-      0,
-      Infinity,
-      "ERR value is out of range, must be positive",
-    )
-    : 1;
+  const count = hasCount ? readPopCount(call, 2) : 1;
   if (count === undefined) return;
   const entry = call.lookupWriteOf(1, TYPE_LIST);
   if (entry === WRONG) return;
@@ -95,36 +88,20 @@ function pop(call: Call, isLeft: boolean): void {
   if (taken > 0) popElements(call, entry, 1, isLeft, taken);
 }
 
-/**
- * Pops from the first of the keys that is a list. False if none is, and
- * nothing has been replied.
- */
-export function popFromFirst(
-  call: Call,
-  { firstKey, keyCount, isFront: isLeft, count }: MultiPop,
-): boolean {
-  const { reply, x } = call;
-  for (let index = firstKey; index < firstKey + keyCount; index++) {
-    const entry = call.lookupWriteOf(index, TYPE_LIST);
-    if (entry === WRONG) return true;
-    if (entry === 0) continue;
-    const taken = Math.min(count, x.listLengthOf(entry) >>> 0);
+/** How the pops from several keys take from a list. */
+export const LISTS: PoppedType = {
+  tag: TYPE_LIST,
+  front: "left",
+  back: "right",
+  pop(call, entry, index, isLeft, count) {
+    const { reply, x } = call;
+    const taken = Math.min(count ?? 1, x.listLengthOf(entry) >>> 0);
     reply.array(2);
     reply.bulk(x.argPtr(index), x.argLength(index));
-    reply.array(taken);
+    if (count !== undefined) reply.array(taken);
     popElements(call, entry, index, isLeft, taken);
-    call.rewrite([
-      isLeft ? "LPOP" : "RPOP",
-      call.effectArg(index),
-      taken,
-    ]);
-    return true;
-  }
-  return false;
-}
-
-function lmpopHandler(call: Call): void {
-  const wanted = readMultiPop(call, 1, "left", "right");
-  if (wanted === undefined) return;
-  if (!popFromFirst(call, wanted)) call.reply.nullArray();
-}
+    const name = isLeft ? "LPOP" : "RPOP";
+    const key = call.effectArg(index);
+    call.rewrite(count === undefined ? [name, key] : [name, key, taken]);
+  },
+};

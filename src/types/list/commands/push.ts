@@ -68,25 +68,20 @@ function push(call: Call, isLeft: boolean, mustExist: boolean): void {
   if (entry === WRONG) return;
   const count = call.argc - FIRST_ELEMENT;
   const atHead = isLeft ? 1 : 0;
-  const event = isLeft ? "lpush" : "rpush";
-  if (entry !== 0) {
-    const length = keyspace.need(
-      x.listPush(db, entry, atHead, FIRST_ELEMENT, count),
-    );
-    call.notify("list", event, 1);
-    call.reply.integer(length >>> 0);
-    return;
-  }
-  if (mustExist) {
-    call.reply.integer(0);
-    return;
-  }
-  const keyPtr = x.argPtr(1);
-  const keyLength = x.argLength(1);
-  keyspace.need(
-    x.listCreate(db, keyPtr, keyLength, atHead, FIRST_ELEMENT, count),
+  if (entry === 0 && mustExist) return call.reply.integer(0);
+  const length = keyspace.need(
+    entry === 0
+      ? x.listCreate(
+        db,
+        x.argPtr(1),
+        x.argLength(1),
+        atHead,
+        FIRST_ELEMENT,
+        count,
+      )
+      : x.listPush(db, entry, atHead, FIRST_ELEMENT, count),
   );
-  call.notify("new", "new", 1);
-  call.notify("list", event, 1);
-  call.reply.integer(count);
+  if (entry === 0) call.notify("new", "new", 1);
+  call.notify("list", isLeft ? "lpush" : "rpush", 1);
+  call.reply.integer(entry === 0 ? count : length >>> 0);
 }

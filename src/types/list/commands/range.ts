@@ -9,6 +9,7 @@ import {
   keyAt,
 } from "../../../framework/spec.ts";
 import { TYPE_LIST } from "../../../core/mod.ts";
+import { counting } from "../../_handlers.ts";
 
 /** `LLEN` */
 export const llen: CommandSpec = {
@@ -21,7 +22,7 @@ export const llen: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: llenHandler,
+  handler: counting(TYPE_LIST, (x, entry) => x.listLengthOf(entry) >>> 0),
 };
 
 /** `LINDEX` */
@@ -86,12 +87,6 @@ function rangeIn(first: number, last: number, length: number): Range {
   return start > end
     ? { start: 0, count: 0 }
     : { start, count: end - start + 1 };
-}
-
-function llenHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_LIST);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : call.x.listLengthOf(entry) >>> 0);
 }
 
 function lindexHandler(call: Call): void {

@@ -113,8 +113,7 @@ function store(call: Call, old: number, options: FieldOptions): void {
 /** Where no member expires, it is what all servers know. */
 function propagate(call: Call, entry: number, options: FieldOptions): void {
   if (!isLasting(call, entry)) return propagateStored(call, MEMBERS, options);
-  const indexes = [...indexesOf(options.fields)];
-  const members = indexes.map((index) => call.effectArg(index));
+  const members = call.effectArgs(options.fields.first, options.fields.count);
   call.rewrite(["SADD", call.effectArg(1), ...members]);
 }
 

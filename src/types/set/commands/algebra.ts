@@ -71,7 +71,7 @@ export const sunionstore: CommandSpec = {
   since: "1.0.0",
   ...STORING,
   complexity: OF_ALL_MEMBERS,
-  handler: sunionstoreHandler,
+  handler: (call) => store(call, call.x.setUnionStore),
 };
 
 /** `SINTERSTORE` */
@@ -81,7 +81,7 @@ export const sinterstore: CommandSpec = {
   since: "1.0.0",
   ...STORING,
   complexity: OF_THE_SMALLEST,
-  handler: sinterstoreHandler,
+  handler: (call) => store(call, call.x.setInterStore, true),
 };
 
 /** `SDIFFSTORE` */
@@ -91,7 +91,7 @@ export const sdiffstore: CommandSpec = {
   since: "1.0.0",
   ...STORING,
   complexity: OF_ALL_MEMBERS,
-  handler: sdiffstoreHandler,
+  handler: (call) => store(call, call.x.setDiffStore),
 };
 
 function sunionHandler(call: Call): void {
@@ -111,29 +111,6 @@ function sdiffHandler(call: Call): void {
   boundedWork(call, () => call.keyspace.need(call.x.setDiffReply()));
 }
 
-function sunionstoreHandler(call: Call): void {
-  if (gather(call, 2, call.argc) !== undefined) {
-    store(call, call.x.setUnionStore);
-  }
-}
-
-function sinterstoreHandler(call: Call): void {
-  const absent = gather(call, 2, call.argc);
-  if (absent === undefined) return;
-  if (absent > 0) {
-    call.keyspace.delete(call.db, call.argPtr(1), call.argLength(1));
-    call.reply.integer(0);
-    return;
-  }
-  store(call, call.x.setInterStore);
-}
-
-function sdiffstoreHandler(call: Call): void {
-  if (gather(call, 2, call.argc) !== undefined) {
-    store(call, call.x.setDiffStore);
-  }
-}
-
 /**
  * Stores a set and replies with its size; where that is nothing, the key goes.
  * Who hears of its own commands' events has the reply before them, as in Redis.
@@ -141,7 +118,14 @@ function sdiffstoreHandler(call: Call): void {
 function store(
   call: Call,
   run: (db: number, ptr: number, length: number) => number,
+  isIntersection = false,
 ): void {
+  const absent = gather(call, 2, call.argc);
+  if (absent === undefined) return;
+  if (isIntersection && absent > 0) {
+    call.keyspace.delete(call.db, call.argPtr(1), call.argLength(1));
+    return call.reply.integer(0);
+  }
   const old = call.keyspace.typeOf(call.lookupWrite(1));
   const size = run(call.db, call.argPtr(1), call.argLength(1));
   if (size < 0) throw new OutOfMemory();

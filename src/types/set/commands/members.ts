@@ -12,6 +12,7 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
+import { counting } from "../../_handlers.ts";
 
 /** `SADD` */
 export const sadd: CommandSpec = {
@@ -97,7 +98,7 @@ export const scard: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: scardHandler,
+  handler: counting(TYPE_SET, (x, entry) => x.setCard(entry) >>> 0),
 };
 
 /** `SMOVE` */
@@ -199,12 +200,6 @@ function smembersHandler(call: Call): void {
   if (entry === WRONG) return;
   if (entry === 0) call.reply.set(0);
   else call.x.setMembersReply(entry, 0);
-}
-
-function scardHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_SET);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : call.x.setCard(entry) >>> 0);
 }
 
 function smoveHandler(call: Call): void {

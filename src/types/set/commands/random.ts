@@ -2,10 +2,7 @@
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { writeDraws } from "../../../framework/long_reply.ts";
-import {
-  needRoundedNegatable,
-  roundedInteger,
-} from "../../../framework/integers.ts";
+import { needRoundedNegatable } from "../../../framework/integers.ts";
 import { boundedWork } from "../../../framework/bounded_work.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
@@ -16,6 +13,7 @@ import {
   keyAt,
 } from "../../../framework/spec.ts";
 import { TYPE_SET } from "../../../core/mod.ts";
+import { readPopCount } from "../../_pops.ts";
 
 /** `SPOP` */
 export const spop: CommandSpec = {
@@ -90,10 +88,8 @@ function spopHandler(call: Call): void {
 
 function spopSome(call: Call): void {
   const { db, x } = call;
-  const count = roundedInteger(call, 2);
-  if (count === undefined || count < 0) {
-    return call.reply.error("ERR value is out of range, must be positive");
-  }
+  const count = readPopCount(call, 2);
+  if (count === undefined) return;
   const entry = lookup(call, true);
   if (entry === WRONG) return;
   if (entry === 0 || count === 0) return call.reply.set(0);

@@ -2,6 +2,7 @@
 
 import { needRounded } from "../../../framework/integers.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
+import * as errors from "../../../framework/errors.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
 export const INVALID_ID =
@@ -126,4 +127,14 @@ export function noSuchGroup(
   call.reply.error(
     `NOGROUP No such consumer group '${name}' for key name '${key}'`,
   );
+}
+
+/** The stream that a lookup of the type has found, which must be there; 0 after an error. */
+export function needStream(
+  call: Call,
+  entry: number,
+  missing: string = errors.NO_SUCH_KEY,
+): number {
+  if (entry === 0) call.reply.error(missing);
+  return entry === 0 || entry === WRONG ? 0 : call.x.streamOf(entry);
 }

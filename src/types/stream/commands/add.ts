@@ -198,43 +198,33 @@ class OptionReader {
     return this.references !== undefined;
   }
 
-  /** Whether the options go together; if not, replies an error. */
-  check(isAdding: boolean): boolean {
-    const { reply } = this.call;
+  /** The error if the options do not go together. */
+  conflict(isAdding: boolean): string | undefined {
     if (this.strategy === undefined && this.limit) {
-      reply.error(
-        "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy",
-      );
-      return false;
+      return "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy";
     }
     if (this.strategy === undefined && !isAdding) {
-      reply.error(
-        "ERR syntax error, XTRIM must be called with a trimming strategy",
-      );
-      return false;
+      return "ERR syntax error, XTRIM must be called with a trimming strategy";
     }
     // Redis writes exact trimming into its logs and leaves LIMIT there.
-    const { isReplay } = this.call;
-    if (this.limit !== undefined && !this.isApproximate && !isReplay) {
-      reply.error(
-        "ERR syntax error, LIMIT cannot be used without the special ~ option",
-      );
-      return false;
+    if (
+      this.limit !== undefined && !this.isApproximate && !this.call.isReplay
+    ) {
+      return "ERR syntax error, LIMIT cannot be used without the special ~ option";
     }
-    return true;
   }
 
   /** Trimming to be done, once everything has been checked. */
   get trimming(): Trimming | undefined {
     const { strategy, valueIndex, lengthMax, isApproximate } = this;
-    const limit = isApproximate ? this.limit : undefined;
+
     if (strategy === undefined) return undefined;
     return {
       strategy,
       valueIndex,
       lengthMax,
       isApproximate,
-      limit: isApproximate ? limit ?? this.call.x.streamTrimLimit() : 0,
+      limit: isApproximate ? this.limit ?? this.call.x.streamTrimLimit() : 0,
       references: this.references ?? REFERENCES_KEEP,
     };
   }
@@ -278,7 +268,8 @@ function readOptions(call: Call, isAdding: boolean): Options | undefined {
     if (end === undefined) return undefined;
     index = end;
   }
-  if (!reader.check(isAdding)) return undefined;
+  const conflict = reader.conflict(isAdding);
+  if (conflict !== undefined) return call.refuse(conflict);
   const { trimming } = reader;
   const isNew = reader.references !== undefined || production !== undefined;
   return { trimming, idIndex: index, idHow, noMakeStream, production, isNew };
@@ -348,10 +339,7 @@ function xaddHandler(call: Call): void {
   const result = production === undefined
     ? add()
     : addOnce(call, production, add);
-  if (result < 0) {
-    replyRefused(call, result);
-    return;
-  }
+  if (result < 0) return call.reply.error(REFUSALS[result]);
   keyspace.need(result);
   x.streamIdReply();
   if (entry === 0) call.notify("new", "new", 1);
@@ -359,19 +347,14 @@ function xaddHandler(call: Call): void {
   finishAdding(call, options, isFirstProducer);
 }
 
-function replyRefused(call: Call, result: number): void {
-  if (result === STREAM_ADD_NOT_ABOVE) {
-    call.reply.error(
-      "ERR The ID specified in XADD is equal or smaller than the target stream top item",
-    );
-  } else if (result === STREAM_ADD_TOO_LARGE) {
-    call.reply.error("ERR Elements are too large to be stored");
-  } else if (result === STREAM_ADD_EXHAUSTED) {
-    call.reply.error(
-      "ERR The stream has exhausted the last possible ID, unable to add more items",
-    );
-  }
-}
+/** The errors for the negative results of `streamAdd`. */
+const REFUSALS: Readonly<Record<number, string>> = {
+  [STREAM_ADD_NOT_ABOVE]:
+    "ERR The ID specified in XADD is equal or smaller than the target stream top item",
+  [STREAM_ADD_TOO_LARGE]: "ERR Elements are too large to be stored",
+  [STREAM_ADD_EXHAUSTED]:
+    "ERR The stream has exhausted the last possible ID, unable to add more items",
+};
 
 /** The stream that XADD or XTRIM has changed. */
 function changedStream({ db, x }: Call): number {

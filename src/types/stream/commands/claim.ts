@@ -206,8 +206,7 @@ function readAutoClaimOptions(call: Call): AutoClaimOptions | undefined {
   let justId = false;
   for (let index = 6; index < call.argc; index++) {
     if (call.argIs(index, "count") && index + 1 < call.argc) {
-      const given = call.argInteger(++index);
-      if (given === undefined) return call.refuse("ERR COUNT must be > 0");
+      const given = call.argInteger(++index) ?? 0n;
       if (given < 1n || given > AUTOCLAIM_COUNT_MAX) {
         return call.refuse("ERR COUNT must be > 0");
       }

@@ -16,7 +16,7 @@ import {
   MULTIPLE,
   string,
 } from "../../../framework/spec.ts";
-import { needIds, readId, START } from "./_ids.ts";
+import { needIds, needStream, readId, START } from "./_ids.ts";
 
 /** `XDEL` */
 export const xdel: CommandSpec = {
@@ -101,41 +101,30 @@ function readSetIdOptions(
   return { entriesAdded };
 }
 
+/** The errors for the negative results of `streamSetId`. */
+const REFUSALS: Readonly<Record<number, string>> = {
+  [STREAM_SET_BELOW_TOP]:
+    "ERR The ID specified in XSETID is smaller than the target stream top item",
+  [STREAM_SET_BELOW_DELETED]:
+    "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id",
+  [STREAM_SET_FEWER_THAN_LENGTH]:
+    "ERR The entries_added specified in XSETID is smaller than the target stream length",
+};
+
 function xsetidHandler(call: Call): void {
   const { x } = call;
   if (!readId(call, 2)) return;
   const options = readSetIdOptions(call);
   if (options === undefined) return;
-  const entry = call.lookupWrite(1);
-  if (entry === 0) {
-    call.reply.error(errors.NO_SUCH_KEY);
-    return;
-  }
-  if (!call.checkType(entry, TYPE_STREAM)) return;
+  const stream = needStream(call, call.lookupWriteOf(1, TYPE_STREAM));
+  if (stream === 0) return;
   const result = x.streamSetId(
-    x.streamOf(entry),
+    stream,
     options.entriesAdded ?? -1n,
     // Redis 7.0 and AiKv's first release let a stream be set back behind a deletion.
     call.isPropagated ? 1 : 0,
   );
-  if (result === STREAM_SET_BELOW_TOP) {
-    call.reply.error(
-      "ERR The ID specified in XSETID is smaller than the target stream top item",
-    );
-    return;
-  }
-  if (result === STREAM_SET_BELOW_DELETED) {
-    call.reply.error(
-      "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id",
-    );
-    return;
-  }
-  if (result === STREAM_SET_FEWER_THAN_LENGTH) {
-    call.reply.error(
-      "ERR The entries_added specified in XSETID is smaller than the target stream length",
-    );
-    return;
-  }
+  if (result < 0) return call.reply.error(REFUSALS[result]);
   call.keyspace.need(result);
   call.reply.ok();
   call.notify("stream", "xsetid", 1);

@@ -14,7 +14,7 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { INVALID_ID, noSuchGroup, readId } from "./_ids.ts";
+import { INVALID_ID, needStream, noSuchGroup, readId } from "./_ids.ts";
 
 const NO_KEY =
   "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.";
@@ -157,17 +157,15 @@ function readOptions(
   return { makeStream, entriesRead };
 }
 
-/** The stream, which must be there; 0 after an error. */
-function needStream(call: Call): number {
-  const entry = call.lookupWriteOf(KEY, TYPE_STREAM);
-  if (entry === WRONG) return 0;
-  if (entry === 0) call.reply.error(NO_KEY);
-  return entry;
+/** The stream at the key, which must be there; 0 after an error. */
+function streamAtKey(call: Call): number {
+  return needStream(call, call.lookupWriteOf(KEY, TYPE_STREAM), NO_KEY);
 }
 
-/** The group of a stream, which must be there; 0 after an error. */
-function needGroup(call: Call, entry: number): number {
-  const group = call.x.streamGroupFind(call.x.streamOf(entry), GROUP);
+/** The group of a stream, which must be there; 0 after an error, or for a stream of 0. */
+function needGroup(call: Call, stream: number): number {
+  if (stream === 0) return 0;
+  const group = call.x.streamGroupFind(stream, GROUP);
   if (group === 0) noSuchGroup(call, KEY, GROUP);
   return group;
 }
@@ -189,10 +187,9 @@ function xgroupCreateHandler(call: Call): void {
   const { x, keyspace } = call;
   const options = readOptions(call, true);
   if (options === undefined) return;
-  let entry = options.makeStream
-    ? call.lookupWriteOf(KEY, TYPE_STREAM)
-    : needStream(call);
-  if (entry === WRONG || entry === 0 && !options.makeStream) return;
+  let entry = call.lookupWriteOf(KEY, TYPE_STREAM);
+  if (entry === WRONG) return;
+  if (entry === 0 && !options.makeStream) return call.reply.error(NO_KEY);
   if (call.argc > 8) {
     replyUnknownSubcommand(call);
     return;
@@ -222,11 +219,9 @@ function xgroupSetidHandler(call: Call): void {
   const { x } = call;
   const options = readOptions(call, false);
   if (options === undefined) return;
-  const entry = needStream(call);
-  if (entry === 0) return;
-  const group = needGroup(call, entry);
+  const stream = streamAtKey(call);
+  const group = needGroup(call, stream);
   if (group === 0) return;
-  const stream = x.streamOf(entry);
   if (call.argc !== 5 && call.argc !== 7) {
     replyUnknownSubcommand(call);
     return;
@@ -244,9 +239,8 @@ function xgroupSetidHandler(call: Call): void {
 
 function xgroupDestroyHandler(call: Call): void {
   const { x } = call;
-  const entry = needStream(call);
-  if (entry === 0) return;
-  const stream = x.streamOf(entry);
+  const stream = streamAtKey(call);
+  if (stream === 0) return;
   const group = x.streamGroupFind(stream, GROUP);
   if (group === 0) {
     call.reply.integer(0);
@@ -261,9 +255,7 @@ function xgroupDestroyHandler(call: Call): void {
 
 function xgroupCreateconsumerHandler(call: Call): void {
   const { x } = call;
-  const entry = needStream(call);
-  if (entry === 0) return;
-  const group = needGroup(call, entry);
+  const group = needGroup(call, streamAtKey(call));
   if (group === 0) return;
   if (x.streamConsumerFind(group, CONSUMER) !== 0) {
     call.reply.integer(0);
@@ -276,9 +268,7 @@ function xgroupCreateconsumerHandler(call: Call): void {
 
 function xgroupDelconsumerHandler(call: Call): void {
   const { x } = call;
-  const entry = needStream(call);
-  if (entry === 0) return;
-  const group = needGroup(call, entry);
+  const group = needGroup(call, streamAtKey(call));
   if (group === 0) return;
   const consumer = x.streamConsumerFind(group, CONSUMER);
   if (consumer === 0) {

@@ -1,7 +1,6 @@
 /** Facts about streams, groups and consumers. */
 
 import type { Call } from "../../../framework/call.ts";
-import * as errors from "../../../framework/errors.ts";
 import { helpSpec, replyUnknownSubcommand } from "../../../framework/help.ts";
 import {
   block,
@@ -13,7 +12,7 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
-import { noSuchGroup } from "./_ids.ts";
+import { needStream, noSuchGroup } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
 const KEY = 2;
@@ -97,18 +96,8 @@ export const xinfo: CommandSpec = {
   ],
 };
 
-/** The stream, which must be there; 0 after an error. */
-function needStream(call: Call): number {
-  const entry = call.lookupRead(KEY);
-  if (entry === 0) {
-    call.reply.error(errors.NO_SUCH_KEY);
-    return 0;
-  }
-  return call.checkType(entry, TYPE_STREAM) ? call.x.streamOf(entry) : 0;
-}
-
 function xinfoConsumersHandler(call: Call): void {
-  const stream = needStream(call);
+  const stream = needStream(call, call.lookupReadOf(KEY, TYPE_STREAM));
   if (stream === 0) return;
   const group = call.x.streamGroupFind(stream, GROUP);
   if (group === 0) noSuchGroup(call, KEY, GROUP);
@@ -116,13 +105,13 @@ function xinfoConsumersHandler(call: Call): void {
 }
 
 function xinfoGroupsHandler(call: Call): void {
-  const stream = needStream(call);
+  const stream = needStream(call, call.lookupReadOf(KEY, TYPE_STREAM));
   if (stream !== 0) call.x.streamInfoGroups(stream);
 }
 
 function xinfoStreamHandler(call: Call): void {
   const { x } = call;
-  const stream = needStream(call);
+  const stream = needStream(call, call.lookupReadOf(KEY, TYPE_STREAM));
   if (stream === 0) return;
   if (call.argc === 3) {
     x.streamInfo(stream);

@@ -3,7 +3,7 @@
 import type { EffectArgument } from "../../../effects/mod.ts";
 import { allOrNone } from "../../../framework/all_or_none.ts";
 import { needRounded } from "../../../framework/integers.ts";
-import { type Call, WRONG } from "../../../framework/call.ts";
+import type { Call } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
   type CommandSpec,
@@ -13,7 +13,7 @@ import {
   string,
 } from "../../../framework/spec.ts";
 import { NOTHING, tellNewerRedis } from "../../../framework/translation.ts";
-import { idText, readId } from "./_ids.ts";
+import { idText, needStream, readId } from "./_ids.ts";
 import { limitsCommand } from "./_production.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
@@ -60,17 +60,6 @@ const SETTINGS = [
   { name: "idmp-maxsize", most: 10_000, unit: "entries" },
 ] as const;
 
-/** The stream, which must be there; 0 after an error. */
-function needStream(call: Call): number {
-  const entry = call.lookupWriteOf(1, TYPE_STREAM);
-  if (entry === WRONG) return 0;
-  if (entry === 0) {
-    call.reply.error(errors.NO_SUCH_KEY);
-    return 0;
-  }
-  return call.x.streamOf(entry);
-}
-
 /** The values of SETTINGS, 0 for those not given, or undefined after an error. */
 function readSettings(call: Call): number[] | undefined {
   const values = SETTINGS.map(() => 0);
@@ -105,7 +94,7 @@ function propagate(call: Call, commands: readonly EffectArgument[][]): void {
 }
 
 function xcfgsetHandler(call: Call): void {
-  const stream = needStream(call);
+  const stream = needStream(call, call.lookupWriteOf(1, TYPE_STREAM));
   if (stream === 0) return;
   if (call.argc === 6 && call.argIs(2, "idmp-added") && call.isPropagated) {
     takeFigures(call, stream);
@@ -141,7 +130,7 @@ function xidmprecordHandler(call: Call): void {
     call.reply.error(`ERR ${what} ID must be non-empty`);
     return;
   }
-  const stream = needStream(call);
+  const stream = needStream(call, call.lookupWriteOf(1, TYPE_STREAM));
   if (stream === 0) return;
   // An entry that has gone since must not be added again either.
   if (!call.isPropagated && x.streamHasId(stream) === 0) {

@@ -9,7 +9,8 @@ import {
   keyAt,
   string,
 } from "../../../framework/spec.ts";
-import { readBound, readCount } from "./_ids.ts";
+import { counting } from "../../_handlers.ts";
+import { readCount, readRange } from "./_ids.ts";
 import { TYPE_STREAM } from "../../../core/mod.ts";
 
 /** `XLEN` */
@@ -23,7 +24,10 @@ export const xlen: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: xlenHandler,
+  handler: counting(
+    TYPE_STREAM,
+    (x, entry) => x.streamCount(x.streamOf(entry)),
+  ),
 };
 
 /** `XRANGE` */
@@ -60,13 +64,6 @@ export const xrevrange: CommandSpec = {
   handler: (call) => replyRange(call, 3, 2, true),
 };
 
-function xlenHandler(call: Call): void {
-  const { x } = call;
-  const entry = call.lookupReadOf(1, TYPE_STREAM);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : x.streamCount(x.streamOf(entry)));
-}
-
 function replyRange(
   call: Call,
   startIndex: number,
@@ -74,8 +71,7 @@ function replyRange(
   isReverse: boolean,
 ): void {
   const { x } = call;
-  if (!readBound(call, startIndex, false)) return;
-  if (!readBound(call, endIndex, true)) return;
+  if (!readRange(call, startIndex, endIndex)) return;
   let count: number | undefined;
   for (let index = 4; index < call.argc; index += 2) {
     if (!call.argIs(index, "count") || index + 1 === call.argc) {

@@ -52,20 +52,20 @@ const COMPARISON_OPTIONS: readonly OptionWord[] = [
 /** The words of the options in COMPARISONS. */
 export const COMPARISON_WORDS = COMPARISON_OPTIONS.map(({ word }) => word);
 
-const MSETEX_WORDS: readonly OptionWord[] = [
+export const MSETEX_WORDS: readonly OptionWord[] = [
   { word: "nx", bit: NX, excludes: CONDITIONS & ~NX },
   { word: "xx", bit: XX, excludes: CONDITIONS & ~XX },
   { word: "keepttl", bit: KEEPTTL, excludes: TIMES },
   ...TIME_WORDS,
 ];
 
-const SET_WORDS: readonly OptionWord[] = [
+export const SET_WORDS: readonly OptionWord[] = [
   ...MSETEX_WORDS,
   { word: "get", bit: GET, excludes: 0 },
   ...COMPARISON_OPTIONS,
 ];
 
-const GETEX_WORDS: readonly OptionWord[] = [
+export const GETEX_WORDS: readonly OptionWord[] = [
   { word: "persist", bit: PERSIST, excludes: TIMES },
   ...TIME_WORDS,
 ];
@@ -79,25 +79,8 @@ export interface StringOptions {
   readonly comparedIndex: number;
 }
 
-/** Reads the options of `SET`; replies a syntax error and returns undefined. */
-export function readSetOptions(call: Call): StringOptions | undefined {
-  return readOptions(call, 3, SET_WORDS);
-}
-
-/** Reads the options of `MSETEX`, as `readSetOptions`. */
-export function readMsetexOptions(
-  call: Call,
-  start: number,
-): StringOptions | undefined {
-  return readOptions(call, start, MSETEX_WORDS);
-}
-
-/** Reads the options of `GETEX`; replies a syntax error and returns undefined. */
-export function readGetexOptions(call: Call): StringOptions | undefined {
-  return readOptions(call, 2, GETEX_WORDS);
-}
-
-function readOptions(
+/** Reads the options from `start` on; replies a syntax error and returns undefined. */
+export function readOptions(
   call: Call,
   start: number,
   words: readonly OptionWord[],

@@ -68,8 +68,8 @@ export function needAfterReply(
 }
 
 /**
- * The expiry that a command was to give its key has passed already: the key goes, or
- * does not come to be. `isLazy` has others told `UNLINK`.
+ * Deletes the key, if there is one (not 0): for GETDEL, or because the expiry that it
+ * was to get has passed already. `isLazy` has others told `UNLINK`.
  */
 export function deleteAtOnce(
   call: Call,

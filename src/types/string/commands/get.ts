@@ -10,10 +10,11 @@ import {
 import { expiryArgument } from "../../_arguments.ts";
 import {
   EXAT,
+  GETEX_WORDS,
   PERSIST,
   PXAT,
   readExpiry,
-  readGetexOptions,
+  readOptions,
 } from "./_expiry_options.ts";
 import {
   deleteAtOnce,
@@ -87,19 +88,13 @@ export const getset: CommandSpec = {
 };
 
 function getdelHandler(call: Call): void {
-  const { x } = call;
   const entry = call.lookupRead(1);
   const mark = replyMark(call);
-  if (!replyString(call, entry) || entry === 0) return;
-  needAfterReply(call, mark, x.deleteEntry(call.db, entry));
-  if (call.services.effects.isRecording) {
-    call.rewrite(["DEL", call.effectArg(1)]);
-  }
-  call.notify("generic", "del", 1);
+  if (replyString(call, entry)) deleteAtOnce(call, entry, false, mark);
 }
 
 function getexHandler(call: Call): void {
-  const options = readGetexOptions(call);
+  const options = readOptions(call, 2, GETEX_WORDS);
   if (options === undefined) return;
   const { bits, timeIndex } = options;
   const entry = call.lookupRead(1);

@@ -16,9 +16,10 @@ import {
 import { expiryArgument } from "../../_arguments.ts";
 import {
   KEEPTTL,
+  MSETEX_WORDS,
   NX,
   readExpiry,
-  readMsetexOptions,
+  readOptions,
   XX,
 } from "./_expiry_options.ts";
 import { storePairs } from "./_pairs.ts";
@@ -70,7 +71,7 @@ function msetexHandler(call: Call): void {
     call.reply.error("ERR wrong number of key-value pairs");
     return;
   }
-  const options = readMsetexOptions(call, end);
+  const options = readOptions(call, end, MSETEX_WORDS);
   if (options === undefined) return;
   const { bits, timeIndex } = options;
   let whenMs: bigint | undefined;

@@ -1,7 +1,7 @@
 /** Parts of strings and their length. */
 
 import { OutOfMemory } from "../../../keyspace/mod.ts";
-import type { Call } from "../../../framework/call.ts";
+import { type Call, WRONG } from "../../../framework/call.ts";
 import {
   type CommandSpec,
   integer,
@@ -9,6 +9,7 @@ import {
   keyAt,
   string,
 } from "../../../framework/spec.ts";
+import { counting } from "../../_handlers.ts";
 import { isTooLong, notifyStored } from "./_values.ts";
 import { TYPE_STRING } from "../../../core/mod.ts";
 
@@ -80,7 +81,7 @@ export const strlen: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: strlenHandler,
+  handler: counting(TYPE_STRING, (x, entry) => x.stringLength(entry) >>> 0),
 };
 
 function getrangeHandler(call: Call): void {
@@ -89,17 +90,10 @@ function getrangeHandler(call: Call): void {
   if (first === undefined) return;
   const last = call.needInteger(3);
   if (last === undefined) return;
-  const entry = call.lookupRead(1);
-  if (entry === 0) {
-    reply.text("");
-    return;
-  }
-  if (!call.checkType(entry, TYPE_STRING)) return;
+  const entry = call.lookupReadOf(1, TYPE_STRING);
+  if (entry === WRONG) return;
+  if (entry === 0 || last < first && first < 0n) return reply.text("");
   const length = x.stringLength(entry) >>> 0;
-  if (first < 0n && last < 0n && first > last) {
-    reply.text("");
-    return;
-  }
   const start = position(first, length);
   const end = Math.min(position(last, length), length - 1);
   if (start > end) reply.text("");
@@ -172,14 +166,4 @@ function appendHandler(call: Call): void {
   }
   notifyStored(call, 1, entry === 0, "append");
   call.reply.integer(length + valueLength);
-}
-
-function strlenHandler(call: Call): void {
-  const entry = call.lookupRead(1);
-  if (entry === 0) {
-    call.reply.integer(0);
-    return;
-  }
-  if (!call.checkType(entry, TYPE_STRING)) return;
-  call.reply.integer(call.x.stringLength(entry) >>> 0);
 }

@@ -1,6 +1,5 @@
 /** Writing whole strings. */
 
-import type { EffectArgument } from "../../../effects/mod.ts";
 import type { Call } from "../../../framework/call.ts";
 import {
   type ArgumentView,
@@ -28,7 +27,8 @@ import {
   NX,
   PX,
   readExpiry,
-  readSetOptions,
+  readOptions,
+  SET_WORDS,
   type StringOptions,
   XX,
 } from "./_expiry_options.ts";
@@ -155,7 +155,7 @@ function setHandler(call: Call): void {
     setPlainly(call);
     return;
   }
-  const options = readSetOptions(call);
+  const options = readOptions(call, 3, SET_WORDS);
   if (options === undefined) return;
   const result = setWith(call, 2, options);
   if (result === "failed" || (options.bits & GET) !== 0) return;
@@ -296,12 +296,10 @@ function propagate(
     const words = (bits & KEEPTTL) !== 0 ? ["KEEPTTL"] : [];
     call.rewrite(["SET", call.effectArg(1), call.effectArg(2), ...words]);
   } else if ((bits & GET) !== 0) {
-    const args: EffectArgument[] = [];
-    for (let index = 0; index < call.argc; index++) {
-      if (index < 3 || !call.argIs(index, "get")) {
-        args.push(call.effectArg(index));
-      }
-    }
-    call.rewrite(args);
+    call.rewrite(
+      call.effectArgs().filter((_, index) =>
+        index < 3 || !call.argIs(index, "get")
+      ),
+    );
   }
 }

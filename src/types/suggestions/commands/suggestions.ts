@@ -13,6 +13,7 @@ import {
   token,
 } from "../../../framework/spec.ts";
 import { SUGGESTION_BYTES_MAX, TYPE_SUGGESTIONS } from "../../../core/mod.ts";
+import { counting } from "../../_handlers.ts";
 import { complete } from "../completion.ts";
 
 const PREFIX_BYTES_MAX = 200;
@@ -80,11 +81,7 @@ export const ftSuglen: CommandSpec = {
   flags: ["readonly"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: (call) => {
-    const entry = call.lookupReadOf(1, TYPE_SUGGESTIONS);
-    if (entry === WRONG) return;
-    call.reply.integer(entry === 0 ? 0 : call.x.suggestionsCount(entry));
-  },
+  handler: counting(TYPE_SUGGESTIONS, (x, entry) => x.suggestionsCount(entry)),
 };
 
 interface Addition {

@@ -16,6 +16,7 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { counting } from "../../_handlers.ts";
 
 /** `VCARD` */
 export const vcard: CommandSpec = {
@@ -28,7 +29,7 @@ export const vcard: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key")],
-  handler: vcardHandler,
+  handler: counting(TYPE_VECTOR_SET, (x, entry) => x.vectorSetCount(entry)),
 };
 
 /** `VDIM` */
@@ -78,12 +79,6 @@ export const vinfo: CommandSpec = {
   summary: "Reports a vector set's size, quantization and graph settings.",
   handler: vinfoHandler,
 };
-
-function vcardHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : call.x.vectorSetCount(entry));
-}
 
 function vdimHandler(call: Call): void {
   const entry = call.lookupReadOf(1, TYPE_VECTOR_SET);

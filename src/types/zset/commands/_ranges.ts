@@ -28,78 +28,7 @@ export interface Range {
   readonly isMaxExcluded: boolean;
 }
 
-/** A range by rank; replies an error and returns undefined if it is none. */
-function readRanks(call: Call, first: number, last: number): Range | undefined {
-  const min = needRounded(call, first);
-  if (min === undefined) return undefined;
-  const max = needRounded(call, last);
-  if (max === undefined) return undefined;
-  return {
-    kind: "rank",
-    minIndex: first,
-    maxIndex: last,
-    min,
-    max,
-    isMinExcluded: false,
-    isMaxExcluded: false,
-  };
-}
-
-/** A range by score, as `readRanks`. */
-function readScores(
-  call: Call,
-  minIndex: number,
-  maxIndex: number,
-): Range | undefined {
-  const { x } = call;
-  if (!x.boundParse(x.argPtr(minIndex), x.argLength(minIndex))) {
-    return refuseScores(call);
-  }
-  const min = x.boundScore();
-  const isMinExcluded = x.boundIsExclusive() !== 0;
-  if (!x.boundParse(x.argPtr(maxIndex), x.argLength(maxIndex))) {
-    return refuseScores(call);
-  }
-  const max = x.boundScore();
-  const isMaxExcluded = x.boundIsExclusive() !== 0;
-  return {
-    kind: "score",
-    minIndex,
-    maxIndex,
-    min,
-    max,
-    isMinExcluded,
-    isMaxExcluded,
-  };
-}
-
-function refuseScores(call: Call): undefined {
-  return call.refuse("ERR min or max is not a float");
-}
-
-/** A range by member, as `readRanks`. */
-function readMembers(
-  call: Call,
-  minIndex: number,
-  maxIndex: number,
-): Range | undefined {
-  const { x } = call;
-  if (
-    !x.lexParse(x.argPtr(minIndex), x.argLength(minIndex)) ||
-    !x.lexParse(x.argPtr(maxIndex), x.argLength(maxIndex))
-  ) {
-    return call.refuse("ERR min or max not valid string range item");
-  }
-  return {
-    kind: "lex",
-    minIndex,
-    maxIndex,
-    min: 0,
-    max: 0,
-    isMinExcluded: false,
-    isMaxExcluded: false,
-  };
-}
+const NOT_SCORES = "ERR min or max is not a float";
 
 /** Reads a range; replies an error and returns undefined if it is none. */
 export function readRange(
@@ -108,9 +37,34 @@ export function readRange(
   minIndex: number,
   maxIndex: number,
 ): Range | undefined {
-  if (kind === "rank") return readRanks(call, minIndex, maxIndex);
-  if (kind === "score") return readScores(call, minIndex, maxIndex);
-  return readMembers(call, minIndex, maxIndex);
+  const { x } = call;
+  let min: number | undefined = 0;
+  let max: number | undefined = 0;
+  let isMinExcluded = false;
+  let isMaxExcluded = false;
+  if (kind === "rank") {
+    min = needRounded(call, minIndex);
+    if (min === undefined) return undefined;
+    max = needRounded(call, maxIndex);
+    if (max === undefined) return undefined;
+  } else if (kind === "score") {
+    if (!x.boundParse(x.argPtr(minIndex), x.argLength(minIndex))) {
+      return call.refuse(NOT_SCORES);
+    }
+    min = x.boundScore();
+    isMinExcluded = x.boundIsExclusive() !== 0;
+    if (!x.boundParse(x.argPtr(maxIndex), x.argLength(maxIndex))) {
+      return call.refuse(NOT_SCORES);
+    }
+    max = x.boundScore();
+    isMaxExcluded = x.boundIsExclusive() !== 0;
+  } else if (
+    !x.lexParse(x.argPtr(minIndex), x.argLength(minIndex)) ||
+    !x.lexParse(x.argPtr(maxIndex), x.argLength(maxIndex))
+  ) {
+    return call.refuse("ERR min or max not valid string range item");
+  }
+  return { kind, minIndex, maxIndex, min, max, isMinExcluded, isMaxExcluded };
 }
 
 /** The ranks of a range, which count from the highest score down if `isReverse`. */
@@ -164,14 +118,4 @@ export function limited(
       : span.start + offset,
     count,
   };
-}
-
-/** A number of elements, from 0 up; replies and returns undefined if it is none. */
-export function readCount(call: Call, index: number): number | undefined {
-  return call.needIntegerIn(
-    index,
-    0,
-    Infinity,
-    "ERR value is out of range, must be positive",
-  );
 }

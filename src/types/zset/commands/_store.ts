@@ -1,11 +1,11 @@
-/** Commands that store a sorted set at argument 1. */
+/** Commands that store a sorted set, at argument 1 unless told otherwise. */
 
 import type { Call } from "../../../framework/call.ts";
 
 /** The result is empty: the key is deleted, and 0 replied. */
-export function storedNothing(call: Call): void {
+export function storedNothing(call: Call, index = 1): void {
   const { x } = call;
-  call.keyspace.delete(call.db, x.argPtr(1), x.argLength(1));
+  call.keyspace.delete(call.db, x.argPtr(index), x.argLength(index));
   call.reply.integer(0);
 }
 

@@ -97,27 +97,21 @@ function optionAt(call: Call, index: number): number {
   return WORDS.find(({ word }) => call.argIs(index, word))?.bit ?? 0;
 }
 
-/** Whether options and number of arguments agree; if not, replies an error. */
-function checkOptions(call: Call, options: number, first: number): boolean {
-  const count = call.argc - first;
+/** The error if the options and the number of arguments after them do not agree. */
+function conflictOf(options: number, count: number): string | undefined {
   const has = (bits: number) => (options & bits) === bits;
-  if (count === 0 || count % 2 !== 0) call.refuse(errors.SYNTAX);
-  else if (has(ZSET_NX | ZSET_XX)) {
-    call.reply.error(
-      "ERR XX and NX options at the same time are not compatible",
-    );
-  } else if (
+  if (count === 0 || count % 2 !== 0) return errors.SYNTAX;
+  if (has(ZSET_NX | ZSET_XX)) {
+    return "ERR XX and NX options at the same time are not compatible";
+  }
+  if (
     has(ZSET_GT | ZSET_NX) || has(ZSET_LT | ZSET_NX) || has(ZSET_GT | ZSET_LT)
   ) {
-    call.reply.error(
-      "ERR GT, LT, and/or NX options at the same time are not compatible",
-    );
-  } else if (has(ZSET_INCR) && count > 2) {
-    call.reply.error(
-      "ERR INCR option supports a single increment-element pair",
-    );
-  } else return true;
-  return false;
+    return "ERR GT, LT, and/or NX options at the same time are not compatible";
+  }
+  if (has(ZSET_INCR) && count > 2) {
+    return "ERR INCR option supports a single increment-element pair";
+  }
 }
 
 /** Adds several members, or none of them. Throws OutOfMemory. */
@@ -142,7 +136,8 @@ function add(call: Call, given: number): void {
     if (bit === 0) break;
     options |= bit;
   }
-  if (!checkOptions(call, options, first)) return;
+  const conflict = conflictOf(options, call.argc - first);
+  if (conflict !== undefined) return reply.error(conflict);
   const read = x.zaddScores(first);
   if (read < 0) throw new OutOfMemory();
   if (read === 0) {

@@ -8,7 +8,6 @@ import {
   RANGE_SCORES,
   TYPE_ZSET,
 } from "../../../core/mod.ts";
-import { readTimeout } from "../../../framework/timeout.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
 import {
@@ -23,10 +22,15 @@ import {
   OPTIONAL,
   token,
 } from "../../../framework/spec.ts";
-import { readCount } from "./_ranges.ts";
 import { secondsAt } from "../../../framework/blocking_timeout.ts";
 import { countedKeys } from "../../_arguments.ts";
-import { type MultiPop, readMultiPop, waitToPop } from "../../_pops.ts";
+import {
+  blockingMultiPop,
+  blockingPop,
+  multiPop,
+  type PoppedType,
+  readPopCount,
+} from "../../_pops.ts";
 
 /** `BZMPOP` */
 export const bzmpop: CommandSpec = {
@@ -47,7 +51,7 @@ export const bzmpop: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
   ],
   traits: { timeoutMs: secondsAt(1), spanning: "first pop" },
-  handler: bzmpopHandler,
+  handler: (call) => blockingMultiPop(call, SORTED_SETS),
 };
 
 /** `BZPOPMAX` */
@@ -64,7 +68,7 @@ export const bzpopmax: CommandSpec = {
   keys: [keyRange(1, -2, 1, "RW", "access", "delete")],
   arguments: [key("key", MULTIPLE), double("timeout")],
   traits: { timeoutMs: secondsAt(-1), spanning: "first pop" },
-  handler: (call) => popBlocking(call, true),
+  handler: (call) => blockingPop(call, SORTED_SETS, false),
 };
 
 /** `BZPOPMIN` */
@@ -73,7 +77,7 @@ export const bzpopmin: CommandSpec = {
   name: "bzpopmin",
   summary:
     "Pops the lowest member of the first non-empty sorted set, waiting if all are empty.",
-  handler: (call) => popBlocking(call, false),
+  handler: (call) => blockingPop(call, SORTED_SETS, true),
 };
 
 /** `ZMPOP` */
@@ -94,7 +98,7 @@ export const zmpop: CommandSpec = {
     integer("count", { token: "COUNT", optional: true }),
   ],
   traits: { spanning: "first pop" },
-  handler: zmpopHandler,
+  handler: (call) => multiPop(call, SORTED_SETS),
 };
 
 /** `ZPOPMAX` */
@@ -120,17 +124,6 @@ export const zpopmin: CommandSpec = {
   handler: (call) => popOne(call, false),
 };
 
-function zmpopHandler(call: Call): void {
-  const wanted = readMultiPop(call, 1, "min", "max");
-  if (wanted === undefined) return;
-  if (!popFromFirst(call, wanted, true)) call.reply.nullArray();
-}
-
-function bzmpopHandler(call: Call): void {
-  const wanted = readMultiPop(call, 2, "min", "max");
-  if (wanted !== undefined) popOrWait(call, 1, wanted, true);
-}
-
 /** ZPOPMIN and ZPOPMAX. */
 function popOne(call: Call, isMax: boolean): void {
   if (call.argc > 3) {
@@ -138,7 +131,7 @@ function popOne(call: Call, isMax: boolean): void {
     return;
   }
   const hasCount = call.argc === 3;
-  const count = hasCount ? readCount(call, 2) : 1;
+  const count = hasCount ? readPopCount(call, 2) : 1;
   if (count === undefined) return;
   const entry = call.lookupWriteOf(1, TYPE_ZSET);
   if (entry === WRONG) return;
@@ -155,13 +148,6 @@ function popOne(call: Call, isMax: boolean): void {
     count,
     RANGE_SCORES | (hasCount ? 0 : RANGE_FLAT),
   );
-}
-
-/** BZPOPMIN and BZPOPMAX. */
-function popBlocking(call: Call, isMax: boolean): void {
-  const last = call.argc - 1;
-  const wanted = { firstKey: 1, keyCount: last - 1, isFront: !isMax, count: 1 };
-  popOrWait(call, last, wanted, false);
 }
 
 /** Replies `count` members, removes them, and tells of it; how many there were. */
@@ -184,41 +170,21 @@ function take(
   return taken;
 }
 
-/**
- * Pops from the first of the keys that is a sorted set. If there is none, it returns false
- * without a reply. With `isNested`, the key is followed by an array of pairs instead of one
- * member and its score.
- */
-function popFromFirst(
-  call: Call,
-  { firstKey, keyCount, isFront, count }: MultiPop,
-  isNested: boolean,
-): boolean {
-  const { reply, x } = call;
-  const flags = RANGE_SCORES |
-    (isNested ? RANGE_PAIRS : RANGE_FLAT | RANGE_BARE);
-  for (let index = firstKey; index < firstKey + keyCount; index++) {
-    const entry = call.lookupWriteOf(index, TYPE_ZSET);
-    if (entry === WRONG) return true;
-    if (entry === 0) continue;
+/** With a count, the key is followed by an array of pairs instead of one member and its score. */
+const SORTED_SETS: PoppedType = {
+  tag: TYPE_ZSET,
+  front: "min",
+  back: "max",
+  pop(call, entry, index, isMin, count) {
+    const { reply, x } = call;
+    const isNested = count !== undefined;
+    const flags = RANGE_SCORES |
+      (isNested ? RANGE_PAIRS : RANGE_FLAT | RANGE_BARE);
     reply.array(isNested ? 2 : 3);
     reply.bulk(x.argPtr(index), x.argLength(index));
-    const taken = take(call, entry, index, !isFront, count, flags);
-    const name = isFront ? "ZPOPMIN" : "ZPOPMAX";
+    const taken = take(call, entry, index, !isMin, count ?? 1, flags);
+    const name = isMin ? "ZPOPMIN" : "ZPOPMAX";
     const key = call.effectArg(index);
     call.rewrite(isNested ? [name, key, String(taken)] : [name, key]);
-    return true;
-  }
-  return false;
-}
-
-function popOrWait(
-  call: Call,
-  timeoutIndex: number,
-  wanted: MultiPop,
-  isNested: boolean,
-): void {
-  const timeoutMs = readTimeout(call, timeoutIndex);
-  if (timeoutMs === undefined || popFromFirst(call, wanted, isNested)) return;
-  waitToPop(call, TYPE_ZSET, wanted, timeoutMs);
-}
+  },
+};

@@ -238,30 +238,22 @@ function readOptions(
   return options;
 }
 
-/** Whether the options go together; if not, replies an error. */
-function checkOptions(call: Call, options: RangeOptions): boolean {
-  const kind = options.kind ?? "rank";
-  if (options.limit !== -1 && kind === "rank") {
-    call.reply.error(
-      "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX",
-    );
-    return false;
-  }
-  if (options.withScores && kind === "lex") {
-    call.reply.error(
-      "ERR syntax error, WITHSCORES not supported in combination with BYLEX",
-    );
-    return false;
-  }
-  return true;
-}
-
 function range(call: Call, form: RangeForm): void {
   const { reply, x } = call;
   const source = form.isStore ? 2 : 1;
   const options = readOptions(call, form, source + 3);
-  if (options === undefined || !checkOptions(call, options)) return;
+  if (options === undefined) return;
   const kind = options.kind ?? "rank";
+  if (options.limit !== -1 && kind === "rank") {
+    return reply.error(
+      "ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX",
+    );
+  }
+  if (options.withScores && kind === "lex") {
+    return reply.error(
+      "ERR syntax error, WITHSCORES not supported in combination with BYLEX",
+    );
+  }
   const isReverse = options.isReverse ?? false;
   // From the highest down, the upper end comes first.
   const isTurned = isReverse && kind !== "rank";
@@ -309,12 +301,7 @@ function spanIn(
 
 function propagateRanks(call: Call, { start, count }: Span): void {
   const ranks = count === 0 ? [1, 0] : [start, start + count - 1];
-  call.rewrite([
-    "ZRANGESTORE",
-    call.effectArg(1),
-    call.effectArg(2),
-    ...ranks.map(String),
-  ]);
+  call.rewrite(["ZRANGESTORE", ...call.effectArgs(1, 2), ...ranks.map(String)]);
 }
 
 function store(

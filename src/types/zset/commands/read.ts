@@ -13,6 +13,7 @@ import {
   string,
   token,
 } from "../../../framework/spec.ts";
+import { counting, reading } from "../../_handlers.ts";
 import { type RangeKind, readRange, spanOf } from "./_ranges.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 
@@ -27,7 +28,7 @@ export const zcard: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO")],
   arguments: [key("key")],
-  handler: zcardHandler,
+  handler: counting(TYPE_ZSET, (x, entry) => x.zsetCount(entry) >>> 0),
 };
 
 /** `ZCOUNT` */
@@ -65,7 +66,7 @@ export const zmscore: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member", MULTIPLE)],
-  handler: zmscoreHandler,
+  handler: reading(TYPE_ZSET, ({ x }, entry) => x.zmscoreReply(entry)),
 };
 
 /** `ZRANK` */
@@ -106,14 +107,8 @@ export const zscore: CommandSpec = {
   flags: ["readonly", "fast"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member")],
-  handler: zscoreHandler,
+  handler: reading(TYPE_ZSET, ({ x }, entry) => x.zscoreReply(entry, 2)),
 };
-
-function zcardHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry === WRONG) return;
-  call.reply.integer(entry === 0 ? 0 : call.x.zsetCount(entry) >>> 0);
-}
 
 function countRange(call: Call, kind: RangeKind): void {
   const range = readRange(call, kind, 2, 3);
@@ -122,16 +117,6 @@ function countRange(call: Call, kind: RangeKind): void {
   if (entry === WRONG) return;
   const count = entry === 0 ? 0 : spanOf(call, entry, range, false).count;
   call.reply.integer(count);
-}
-
-function zscoreHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry !== WRONG) call.x.zscoreReply(entry, 2);
-}
-
-function zmscoreHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry !== WRONG) call.x.zmscoreReply(entry);
 }
 
 function replyRank(call: Call, isReverse: boolean): void {

@@ -5,6 +5,7 @@ import { needRounded } from "../../../framework/integers.ts";
 import { boundedWork } from "../../../framework/bounded_work.ts";
 import { type Call, WRONG } from "../../../framework/call.ts";
 import * as errors from "../../../framework/errors.ts";
+import { storedNothing } from "../commands/_store.ts";
 import {
   middleOf,
   type Place,
@@ -62,14 +63,22 @@ export function search(call: Call, form: SearchForm): void {
   if (options === undefined || !checkOptions(call, form, options)) return;
   if (options.polygon !== undefined) call.translate();
   if (entry === 0) {
-    if (options.destination !== 0) storeNothing(call, options.destination);
+    if (options.destination !== 0) storedNothing(call, options.destination);
     else call.reply.array(0);
     return;
   }
   try {
     const found = boundedWork(call, () => find(call, entry, options));
-    if (options.destination !== 0) store(call, form, entry, options, found);
-    else replyFound(call, entry, options, found);
+    const { destination, metres, withDistance, withHash, withPlace } = options;
+    if (destination !== 0) return store(call, form, entry, options, found);
+    call.x.geoResultsReply(
+      entry,
+      found,
+      metres,
+      withDistance,
+      withHash,
+      withPlace,
+    );
   } finally {
     call.x.geoResultsReset(0, 0);
   }
@@ -353,25 +362,6 @@ function find(call: Call, entry: number, options: SearchOptions): number {
   return count === 0 ? total : Math.min(count, total);
 }
 
-function replyFound(
-  { x }: Call,
-  entry: number,
-  { metres, withDistance, withHash, withPlace }: SearchOptions,
-  found: number,
-): void {
-  x.geoResultsReply(entry, found, metres, withDistance, withHash, withPlace);
-}
-
-function storeNothing(call: Call, destination: number): void {
-  const { x } = call;
-  call.keyspace.delete(
-    call.db,
-    x.argPtr(destination),
-    x.argLength(destination),
-  );
-  call.reply.integer(0);
-}
-
 function store(
   call: Call,
   form: SearchForm,
@@ -382,7 +372,7 @@ function store(
   const { keyspace, x } = call;
   const { destination, storesDistance, metres } = options;
   if (found === 0) {
-    storeNothing(call, destination);
+    storedNothing(call, destination);
     return;
   }
   const key = x.argPtr(destination);

@@ -10,6 +10,7 @@ import {
   OPTIONAL,
   string,
 } from "../../../framework/spec.ts";
+import { reading } from "../../_handlers.ts";
 import { readUnit, UNIT } from "./_places.ts";
 import { TYPE_ZSET } from "../../../core/mod.ts";
 
@@ -43,7 +44,7 @@ export const geohash: CommandSpec = {
   flags: ["readonly"],
   keys: [keyAt(1, "RO", "access")],
   arguments: [key("key"), string("member", { optional: true, multiple: true })],
-  handler: geohashHandler,
+  handler: reading(TYPE_ZSET, ({ x }, entry) => x.geohashReply(entry)),
 };
 
 /** `GEOPOS` */
@@ -51,7 +52,7 @@ export const geopos: CommandSpec = {
   ...geohash,
   name: "geopos",
   summary: "Reads the coordinates of members.",
-  handler: geoposHandler,
+  handler: reading(TYPE_ZSET, ({ x }, entry) => x.geoposReply(entry)),
 };
 
 function geodistHandler(call: Call): void {
@@ -63,14 +64,4 @@ function geodistHandler(call: Call): void {
   if (metres === undefined) return;
   const entry = call.lookupReadOf(1, TYPE_ZSET);
   if (entry !== WRONG) call.x.geodistReply(entry, metres);
-}
-
-function geohashHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry !== WRONG) call.x.geohashReply(entry);
-}
-
-function geoposHandler(call: Call): void {
-  const entry = call.lookupReadOf(1, TYPE_ZSET);
-  if (entry !== WRONG) call.x.geoposReply(entry);
 }
