@@ -406,6 +406,20 @@ export class Core {
     return ptr;
   }
 
+  /** Expands LZF to `length` bytes. Throws `RangeError` if it is corrupt, or there is no memory. */
+  expandLzf(packed: Uint8Array, length: number): Uint8Array {
+    // Three bytes give 264 at most: what says more lies.
+    const ptr = length > packed.length * 264
+      ? 0
+      : this.scratch(packed.length + length);
+    if (ptr === 0) throw new RangeError("a string is too long");
+    this.u8.set(packed, ptr >>> 0);
+    const target = (ptr + packed.length) | 0;
+    const written = this.x.lzfDecompress(ptr, packed.length, target, length);
+    if (written >>> 0 !== length) throw new RangeError("a string is corrupt");
+    return this.bytes(target, length);
+  }
+
   /** A scratch area of at least this size; 0 when out of memory. */
   scratch(bytes: number): number {
     if (bytes > this.#scratchBytes) {

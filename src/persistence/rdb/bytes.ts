@@ -2,6 +2,7 @@
 
 import { concatenated } from "../../base/byte_string.ts";
 import { evenPieces, type LazyPieces } from "../../base/pieces.ts";
+import { lengthBytes } from "../../base/rdb_fields.ts";
 import {
   OPCODE_AUX,
   OPCODE_EOF,
@@ -64,21 +65,6 @@ export interface RdbHeader {
   /** Keys by database, and those of them that expire. */
   readonly databaseKeys: readonly number[];
   readonly volatileKeys: readonly number[];
-}
-
-/** A length as RDB has it. */
-export function lengthBytes(value: number): number[] {
-  if (value < 64) return [value];
-  if (value < 16384) return [0x40 | value >> 8, value & 255];
-  const high = Math.floor(value / 2 ** 32);
-  const word = (word: number) => [
-    word >>> 24,
-    word >>> 16 & 255,
-    word >>> 8 & 255,
-    word & 255,
-  ];
-  if (high === 0) return [0x80, ...word(value)];
-  return [0x81, ...word(high), ...word(value % 2 ** 32)];
 }
 
 class Bytes {

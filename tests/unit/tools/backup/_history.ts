@@ -16,10 +16,8 @@ import {
   entryBytes,
   type LedgerEntry,
 } from "../../../../src/persistence/ledger/record.ts";
-import {
-  headerBytes,
-  lengthBytes,
-} from "../../../../src/persistence/rdb/bytes.ts";
+import { lengthBytes } from "../../../../src/base/rdb_fields.ts";
+import { headerBytes } from "../../../../src/persistence/rdb/bytes.ts";
 import type { Archive } from "../../../../src/tools/backup/archive/archive.ts";
 import type {
   Point,
