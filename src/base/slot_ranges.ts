@@ -48,6 +48,18 @@ function makeOwnedSlots(owners: SlotOwners): OwnedSlots {
   return { owners: [...placeOf.keys()], places, ranges };
 }
 
+/** The slots that none of these ranges contains. */
+export function uncovered(ranges: readonly SlotRange[]): SlotRange[] {
+  const gaps: SlotRange[] = [];
+  let next = 0;
+  for (const { first, last } of ranges.toSorted((a, b) => a.first - b.first)) {
+    if (first > next) gaps.push({ first: next, last: first - 1 });
+    next = Math.max(next, last + 1);
+  }
+  if (next < SLOT_COUNT) gaps.push({ first: next, last: SLOT_COUNT - 1 });
+  return gaps;
+}
+
 /** `5` or `0-5460`. */
 function rangeText({ first, last }: SlotRange): string {
   return first === last ? String(first) : `${first}-${last}`;

@@ -8,12 +8,7 @@ import { DenoNetwork } from "../platform/deno/network.ts";
 import { makeYield } from "../platform/deno/schedule.ts";
 import { openReactor } from "../platform/deno/sockets.ts";
 
-interface WorkerScope {
-  onmessage: ((event: { readonly data: unknown }) => void) | null;
-  postMessage(message: unknown): void;
-}
-
-const scope = globalThis as unknown as WorkerScope;
+const scope = globalThis as unknown as Worker;
 
 scope.onmessage = async ({ data }) => {
   const line = {

@@ -6,12 +6,7 @@
 import { type Beginning, serveTablesOn } from "./lsm_thread.ts";
 import { DenoFiles } from "../platform/deno/files.ts";
 
-interface WorkerScope {
-  onmessage: ((event: { readonly data: unknown }) => void) | null;
-  postMessage(message: unknown): void;
-}
-
-const scope = globalThis as unknown as WorkerScope;
+const scope = globalThis as unknown as Worker;
 
 scope.onmessage = ({ data }) =>
   serveTablesOn(

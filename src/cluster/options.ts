@@ -255,10 +255,6 @@ export const CLUSTER_OPTIONS = [
       default: (): number => 0,
       parse: (args) => parseSlotStatistics(args),
       format: formatSlotStatistics,
-      rewrite: (bits) => [{
-        line: `cluster-slot-stats-enabled ${formatSlotStatistics(bits)}`,
-        isForced: bits !== 0,
-      }],
     },
     { since: "8" },
   ),

@@ -14,12 +14,15 @@ export type CommandLine =
     /** The options as lines of a configuration file, a byte string. */
     readonly options: string;
   }
-  | {
-    readonly action: "exit";
-    readonly exitCode: number;
-    readonly stdout: string;
-    readonly stderr: string;
-  };
+  | Exit;
+
+/** The process prints this and ends. */
+export interface Exit {
+  readonly action: "exit";
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
 
 const USAGE = `\
 Usage: aikv-server [CONFIG-FILE] [--OPTION VALUE...]... [-]
@@ -80,7 +83,7 @@ const MEMORY_TEST_USAGE =
 const CHECK_SYSTEM =
   "AiKv does not fork, so overcommit, huge pages and copy-on-write need no check.\n";
 
-function exit(exitCode: number, stdout: string, stderr = ""): CommandLine {
+export function exit(exitCode: number, stdout: string, stderr = ""): Exit {
   return { action: "exit", exitCode, stdout, stderr };
 }
 

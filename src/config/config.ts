@@ -113,8 +113,7 @@ export class Config<Own extends Option = never> {
       const { option } = this.table.find(
         typeof name === "string" ? name : name.name,
       )!;
-      const others = this.#listeners.get(option) ?? [];
-      this.#listeners.set(option, [...others, apply]);
+      this.#listeners.getOrInsert(option, []).push(apply);
     }
   }
 
@@ -153,10 +152,8 @@ export class Config<Own extends Option = never> {
   /** The pairs `CONFIG GET pattern …` answers with. */
   get(patterns: readonly string[]): [name: string, value: string][] {
     const found = new Map<string, [string, string]>();
-    const add = (shownName: string, entry: OptionEntry) => {
-      if (found.has(entry.name)) return;
-      found.set(entry.name, [shownName, this.text(entry.option)]);
-    };
+    const add = (shownName: string, { name, option }: OptionEntry) =>
+      found.getOrInsertComputed(name, () => [shownName, this.text(option)]);
     for (const pattern of patterns) {
       if (!/[[*?]/.test(pattern)) {
         // A plain name is answered as it was typed.
@@ -392,7 +389,7 @@ export class Config<Own extends Option = never> {
       }
       if (isUnchanged(option, rawBefore, this.#raw.get(option))) continue;
       for (const listener of this.#listeners.get(option) ?? []) {
-        if (!pending.has(listener)) pending.set(listener, name);
+        pending.getOrInsert(listener, name);
       }
     }
     this.clamp();

@@ -1,3 +1,5 @@
+import { lowerCase } from "../base/byte_string.ts";
+
 /** A pattern with more segments after a star than this matches nothing. */
 const SEGMENTS_MAX = 1000;
 
@@ -32,7 +34,9 @@ export function globMatches(
   options: { ignoreCase?: boolean } = {},
 ): boolean {
   if (text === "") return pattern === "";
-  if (options.ignoreCase) return globMatches(lowered(pattern), lowered(text));
+  if (options.ignoreCase) {
+    return globMatches(lowerCase(pattern), lowerCase(text));
+  }
   let at = 0;
   let segmentCount = 0;
   let segment = 0;
@@ -52,10 +56,6 @@ export function globMatches(
     place = ++segmentPlace;
   }
   return afterStars(pattern, at) === pattern.length;
-}
-
-function lowered(text: string): string {
-  return text.replace(/[A-Z]+/g, (upper) => upper.toLowerCase());
 }
 
 function afterStars(pattern: string, at: number): number {

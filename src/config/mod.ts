@@ -8,8 +8,7 @@ export { fromBytes, fromText, toBytes, toText } from "../base/byte_string.ts";
 export { absolutePath, parseCommandLine } from "./command_line.ts";
 export type { CommandLine } from "./command_line.ts";
 export { Config } from "./config.ts";
-export type { Apply, SetRequest } from "./config.ts";
-export type { ConfigEnvironment } from "./environment.ts";
+export type { Apply } from "./config.ts";
 export { databasePoliciesProblem } from "./eviction_policies.ts";
 export { globMatches } from "./glob_match.ts";
 export {
@@ -33,21 +32,14 @@ export { describeOptions } from "./option_descriptions.ts";
 export * as option from "./option_types.ts";
 export type { Option } from "./option_types.ts";
 export { type OptionGroup, OptionTable } from "./options.ts";
-export type {
-  ConfigValues,
-  OptionEntry,
-  OptionName,
-  OptionValues,
-} from "./options.ts";
+export type { ConfigValues, OptionName, OptionValues } from "./options.ts";
 export type {
   MasterAddress,
   OutputBufferLimit,
-  OutputBufferLimits,
   SavePoint,
 } from "./options_special.ts";
 export { quoteArgument, splitArguments } from "./split_arguments.ts";
 export { startUp } from "./startup.ts";
-export type { Startup } from "./startup.ts";
 export { parsePeers, type PeerAddress } from "./peers.ts";
 export { SEARCH_OPTION_NAMES, searchOptionValue } from "./bundled_modules.ts";
 export { REWRITE_SIGNATURE } from "./rewrite.ts";

@@ -48,7 +48,7 @@ interface Named<Name extends string> extends OptionTraits {
   /** One sentence for the reference. */
   readonly summary: string;
   /** Takes any number of arguments. */
-  readonly isMultiArgument: boolean;
+  readonly isMultiArgument?: boolean;
 }
 
 /** `yes` or `no`. */
@@ -160,8 +160,11 @@ export interface SpecialOption<Name extends string = string, T = unknown>
   default(): T;
   parse(args: readonly string[], context: ParseContext<T>): Parsed<T>;
   format(value: T): string;
-  /** No line: what the file says about the option is removed. */
-  rewrite(value: T): RewrittenLine[];
+  /**
+   * No line: what the file says about the option is removed. By default, one line with
+   * the formatted value, unless that is empty.
+   */
+  rewrite?(value: T): RewrittenLine[];
   /** True if setting an equal value needs no listener. */
   isUnchanged?(before: T, after: T): boolean;
 }
@@ -198,18 +201,9 @@ export function camelCase(name: string): string {
 type TraitsOf<Kind extends Option> = Partial<
   Omit<
     Kind,
-    | "kind"
-    | "name"
-    | "summary"
-    | "default"
-    | "members"
-    | "min"
-    | "max"
-    | "isMultiArgument"
+    "kind" | "name" | "summary" | "default" | "members" | "min" | "max"
   >
 >;
-
-const SINGLE = { isMultiArgument: false } as const;
 
 export function bool<const Name extends string>(
   name: Name,
@@ -217,14 +211,7 @@ export function bool<const Name extends string>(
   summary: string,
   traits: TraitsOf<BoolOption> = {},
 ): BoolOption<Name> {
-  return {
-    ...SINGLE,
-    ...traits,
-    kind: "bool",
-    name,
-    summary,
-    default: default_,
-  };
+  return { ...traits, kind: "bool", name, summary, default: default_ };
 }
 
 export function number<const Name extends string>(
@@ -235,7 +222,6 @@ export function number<const Name extends string>(
   traits: TraitsOf<NumberOption> = {},
 ): NumberOption<Name> {
   return {
-    ...SINGLE,
     form: "integer",
     isUnsigned: false,
     ...traits,
@@ -258,7 +244,6 @@ export function string<
   traits: TraitsOf<StringOption> = {},
 ): StringOption<Name, Default> {
   return {
-    ...SINGLE,
     form: "text",
     ...traits,
     kind: "string",
@@ -275,15 +260,7 @@ export function oneOf<const Name extends string, const Member extends string>(
   summary: string,
   traits: TraitsOf<EnumOption<string, NoInfer<Member>>> = {},
 ): EnumOption<Name, Member> {
-  return {
-    ...SINGLE,
-    ...traits,
-    kind: "enum",
-    name,
-    summary,
-    members,
-    default: default_,
-  };
+  return { ...traits, kind: "enum", name, summary, members, default: default_ };
 }
 
 export function flags<const Name extends string, Member extends string>(
@@ -318,4 +295,12 @@ export function special<const Name extends string, T>(
   traits: OptionTraits = {},
 ): SpecialOption<Name, T> {
   return { ...traits, ...definition, kind: "special", name, summary };
+}
+
+/** Gives several options the traits that they have in common. */
+export function sharing<const Some extends readonly Option[]>(
+  traits: OptionTraits,
+  options: Some,
+): Some {
+  return options.map((option) => ({ ...traits, ...option })) as unknown as Some;
 }

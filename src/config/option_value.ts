@@ -105,8 +105,12 @@ export function rewriteRawValue(
   option: Option,
   raw: RawValue,
 ): RewrittenLine[] {
-  if (option.kind === "special") return option.rewrite(raw);
+  if (option.kind === "special" && option.rewrite) return option.rewrite(raw);
   let text = formatRawValue(option, raw);
+  if (option.kind === "special") {
+    const isForced = text !== option.format(option.default());
+    return text === "" ? [] : [{ line: `${option.name} ${text}`, isForced }];
+  }
   if (option.kind === "string") {
     // Unset is told by the absence of a line.
     if (raw === null) return [];

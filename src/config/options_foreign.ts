@@ -5,13 +5,19 @@
 
 import { untilNul } from "../base/byte_string.ts";
 import { INT_MAX, LONG_MAX, UINT_MAX, ULONG_MAX } from "./numbers.ts";
-import { bool, number, oneOf, special, string } from "./option_types.ts";
+import {
+  bool,
+  number,
+  oneOf,
+  sharing,
+  special,
+  string,
+} from "./option_types.ts";
 import { quoteArgument } from "./split_arguments.ts";
 
 const redis = (noop: string) => ({ since: "8", noop }) as const;
 const valkey = (noop: string) => ({ since: "valkey", noop }) as const;
 
-const OWN_PREFETCH = "AiKv sizes its batches of key lookups itself.";
 const OWN_CUTOVER =
   "Slot migrations follow AiKv's own protocol, with fixed limits.";
 const OWN_TASK_LOG = "AiKv keeps the last 100 slot migrations.";
@@ -19,16 +25,11 @@ const NO_GOSSIP =
   "Nodes do not gossip: they agree through the cluster's store.";
 const ONE_ADDRESS =
   "Clients and nodes are given the same address and port. Use `cluster-announce-hostname` for a name that only clients use.";
-const NO_REPLY_REFERENCES = "AiKv always copies values into replies.";
 const NO_MPTCP = "Multipath TCP is not supported; plain TCP is used.";
 const NO_RDMA =
   "RDMA is not supported; clients must use TCP or the Unix socket.";
 const NO_TEMPLATES = "Each hash stores its own field names.";
 const OWN_BACKUP = "AiKv has no `BACKUP` command; use `aikv-backup`.";
-const NO_FORK = "AiKv always saves without forking.";
-const NO_LINK_COMPRESSION = "Replication links are not compressed.";
-const NO_PRIORITIES = "All connections have the same priority.";
-const ONE_CERTIFICATE = "Every client is shown `tls-cert-file`.";
 
 /** Accepts only the empty value, for an option that would be unsafe to ignore. */
 const onlyEmpty = (refusal: string) => (value: string): string | null =>
@@ -38,20 +39,20 @@ const PORTS = [0n, 65535n] as const;
 
 /** Options that only Redis 8 has, or that both have. */
 const REDIS_OPTIONS = [
-  number(
-    "lookahead",
-    16n,
-    [1n, INT_MAX],
-    "Number of pipelined commands to parse ahead.",
-    redis(OWN_PREFETCH),
-  ),
-  number(
-    "prefetch-batch-max-size",
-    16n,
-    [0n, 128n],
-    "Maximum number of commands whose keys are prefetched together.",
-    redis(OWN_PREFETCH),
-  ),
+  ...sharing(redis("AiKv sizes its batches of key lookups itself."), [
+    number(
+      "lookahead",
+      16n,
+      [1n, INT_MAX],
+      "Number of pipelined commands to parse ahead.",
+    ),
+    number(
+      "prefetch-batch-max-size",
+      16n,
+      [0n, 128n],
+      "Maximum number of commands whose keys are prefetched together.",
+    ),
+  ]),
   bool(
     "key-memory-histograms",
     false,
@@ -71,27 +72,28 @@ const REDIS_OPTIONS = [
     "Percentage of commands that are checked for use in a cluster.",
     redis("AiKv does not sample commands for cross-slot access."),
   ),
-  number(
-    "cluster-slot-migration-handoff-max-lag-bytes",
-    1n << 20n,
-    [0n, LONG_MAX],
-    "Lag below which a slot migration pauses writes.",
-    { ...redis(OWN_CUTOVER), form: "memory" },
-  ),
-  number(
-    "cluster-slot-migration-write-pause-timeout",
-    10000n,
-    [0n, LONG_MAX],
-    "Milliseconds for which a slot migration may pause writes.",
-    redis(OWN_CUTOVER),
-  ),
-  number(
-    "cluster-slot-migration-sync-buffer-drain-timeout",
-    60000n,
-    [0n, LONG_MAX],
-    "Milliseconds in which the target of a slot migration must catch up.",
-    { ...redis(OWN_CUTOVER), isHidden: true },
-  ),
+  ...sharing(redis(OWN_CUTOVER), [
+    number(
+      "cluster-slot-migration-handoff-max-lag-bytes",
+      1n << 20n,
+      [0n, LONG_MAX],
+      "Lag below which a slot migration pauses writes.",
+      { form: "memory" },
+    ),
+    number(
+      "cluster-slot-migration-write-pause-timeout",
+      10000n,
+      [0n, LONG_MAX],
+      "Milliseconds for which a slot migration may pause writes.",
+    ),
+    number(
+      "cluster-slot-migration-sync-buffer-drain-timeout",
+      60000n,
+      [0n, LONG_MAX],
+      "Milliseconds in which the target of a slot migration must catch up.",
+      { isHidden: true },
+    ),
+  ]),
   number(
     "cluster-slot-migration-max-archived-tasks",
     32n,
@@ -140,38 +142,34 @@ const REDIS_8_12_OPTIONS = [
     "hash-rdb-load-template-disassembly-threshold",
     "Fewest hashes from a snapshot for which sharing field names is kept.",
   ),
-  string(
-    "backupdirname",
-    "backupdir",
-    "Directory of the `BACKUP` command.",
-    redis(OWN_BACKUP),
-  ),
-  number(
-    "backup-sealed-ttl",
-    0n,
-    [0n, LONG_MAX],
-    "Seconds for which a finished `BACKUP` is kept.",
-    redis(OWN_BACKUP),
-  ),
+  ...sharing(redis(OWN_BACKUP), [
+    string("backupdirname", "backupdir", "Directory of the `BACKUP` command."),
+    number(
+      "backup-sealed-ttl",
+      0n,
+      [0n, LONG_MAX],
+      "Seconds for which a finished `BACKUP` is kept.",
+    ),
+  ]),
   string("preload-file", null, "File to load in place of the usual ones.", {
     ...redis("Only an empty value is accepted."),
     validate: onlyEmpty(
       "AiKv has no preload-file and would start without that data. Copy it to where dbfilename or appenddirname points, and remove the option",
     ),
   }),
-  string(
-    "repl-compression",
-    "no",
-    "Compression of replication links: a level in Redis, a codec in Valkey.",
-    redis(NO_LINK_COMPRESSION),
-  ),
-  number(
-    "repl-compression-max-latency",
-    100n,
-    [0n, INT_MAX],
-    "Milliseconds for which compression may delay replication.",
-    redis(NO_LINK_COMPRESSION),
-  ),
+  ...sharing(redis("Replication links are not compressed."), [
+    string(
+      "repl-compression",
+      "no",
+      "Compression of replication links: a level in Redis, a codec in Valkey.",
+    ),
+    number(
+      "repl-compression-max-latency",
+      100n,
+      [0n, INT_MAX],
+      "Milliseconds for which compression may delay replication.",
+    ),
+  ]),
   bool(
     "cluster-bus-port-protected-mode",
     true,
@@ -218,26 +216,23 @@ const REDIS_8_12_OPTIONS = [
 
 /** Options that Valkey 9.2 has added. */
 const VALKEY_9_2_OPTIONS = [
-  bool(
-    "forkless-infrastructure-enabled",
-    false,
-    "Allow saving without forking.",
-    valkey(NO_FORK),
-  ),
-  oneOf(
-    "forkless-policy",
-    "require-fork",
-    ["require-fork", "prefer-forkless"],
-    "Whether background saves fork.",
-    valkey(NO_FORK),
-  ),
-  oneOf(
-    "bgsave-default-method",
-    "fork",
-    ["fork", "forkless"],
-    "The form of `forkless-policy` in release candidates.",
-    valkey(NO_FORK),
-  ),
+  ...sharing(valkey("AiKv always saves without forking."), [
+    bool(
+      "forkless-infrastructure-enabled",
+      false,
+      "Allow saving without forking.",
+    ),
+    oneOf("forkless-policy", "require-fork", [
+      "require-fork",
+      "prefer-forkless",
+    ], "Whether background saves fork."),
+    oneOf(
+      "bgsave-default-method",
+      "fork",
+      ["fork", "forkless"],
+      "The form of `forkless-policy` in release candidates.",
+    ),
+  ]),
   bool(
     "repl-throttling-enabled",
     false,
@@ -253,26 +248,21 @@ const VALKEY_9_2_OPTIONS = [
     "Rank of this replica in a failover.",
     valkey("Use `replica-priority`."),
   ),
-  string(
-    "priority-subnets",
-    null,
-    "Networks whose clients are preferred.",
-    valkey(NO_PRIORITIES),
-  ),
-  number(
-    "maxclients-reserved",
-    0n,
-    [0n, UINT_MAX],
-    "Part of `maxclients` that is kept for `priority-subnets`.",
-    valkey(NO_PRIORITIES),
-  ),
-  number(
-    "priority-preemptive-poll-interval-us",
-    2000n,
-    [0n, INT_MAX],
-    "Microseconds between polls of preferred connections.",
-    valkey(NO_PRIORITIES),
-  ),
+  ...sharing(valkey("All connections have the same priority."), [
+    string("priority-subnets", null, "Networks whose clients are preferred."),
+    number(
+      "maxclients-reserved",
+      0n,
+      [0n, UINT_MAX],
+      "Part of `maxclients` that is kept for `priority-subnets`.",
+    ),
+    number(
+      "priority-preemptive-poll-interval-us",
+      2000n,
+      [0n, INT_MAX],
+      "Microseconds between polls of preferred connections.",
+    ),
+  ]),
   number(
     "maxmemory-scripts",
     0n,
@@ -284,22 +274,13 @@ const VALKEY_9_2_OPTIONS = [
       isHidden: true,
     },
   ),
-  string(
-    "tls-alt-cert-file",
-    null,
-    "Second certificate of the server.",
-    valkey(ONE_CERTIFICATE),
-  ),
-  string(
-    "tls-alt-key-file",
-    null,
-    "Private key of the second certificate.",
-    valkey(ONE_CERTIFICATE),
-  ),
-  string("tls-alt-key-file-pass", null, "Passphrase of `tls-alt-key-file`.", {
-    ...valkey(ONE_CERTIFICATE),
-    isSensitive: true,
-  }),
+  ...sharing(valkey("Every client is shown `tls-cert-file`."), [
+    string("tls-alt-cert-file", null, "Second certificate of the server."),
+    string("tls-alt-key-file", null, "Private key of the second certificate."),
+    string("tls-alt-key-file-pass", null, "Passphrase of `tls-alt-key-file`.", {
+      isSensitive: true,
+    }),
+  ]),
 ] as const;
 
 /** Valkey's options for clusters. */
@@ -314,46 +295,41 @@ const VALKEY_CLUSTER_OPTIONS = [
       isImmutable: true,
     },
   ),
-  string(
-    "cluster-announce-client-ipv4",
-    null,
-    "IPv4 address shown to clients.",
-    valkey(ONE_ADDRESS),
-  ),
-  string(
-    "cluster-announce-client-ipv6",
-    null,
-    "IPv6 address shown to clients.",
-    valkey(ONE_ADDRESS),
-  ),
-  number(
-    "cluster-announce-client-port",
-    0n,
-    PORTS,
-    "Port shown to clients.",
-    valkey(ONE_ADDRESS),
-  ),
-  number(
-    "cluster-announce-client-tls-port",
-    0n,
-    PORTS,
-    "TLS port shown to clients.",
-    valkey(ONE_ADDRESS),
-  ),
-  number(
-    "cluster-blacklist-ttl",
-    60n,
-    [0n, ULONG_MAX],
-    "Seconds for which gossip about a forgotten node is ignored.",
-    { ...valkey(NO_GOSSIP), isUnsigned: true },
-  ),
-  number(
-    "cluster-message-gossip-perc",
-    10n,
-    [1n, 100n],
-    "Percentage of the nodes that one gossip message describes.",
-    { ...valkey(NO_GOSSIP), isHidden: true },
-  ),
+  ...sharing(valkey(ONE_ADDRESS), [
+    string(
+      "cluster-announce-client-ipv4",
+      null,
+      "IPv4 address shown to clients.",
+    ),
+    string(
+      "cluster-announce-client-ipv6",
+      null,
+      "IPv6 address shown to clients.",
+    ),
+    number("cluster-announce-client-port", 0n, PORTS, "Port shown to clients."),
+    number(
+      "cluster-announce-client-tls-port",
+      0n,
+      PORTS,
+      "TLS port shown to clients.",
+    ),
+  ]),
+  ...sharing(valkey(NO_GOSSIP), [
+    number(
+      "cluster-blacklist-ttl",
+      60n,
+      [0n, ULONG_MAX],
+      "Seconds for which gossip about a forgotten node is ignored.",
+      { isUnsigned: true },
+    ),
+    number(
+      "cluster-message-gossip-perc",
+      10n,
+      [1n, 100n],
+      "Percentage of the nodes that one gossip message describes.",
+      { isHidden: true },
+    ),
+  ]),
   oneOf(
     "cluster-config-save-behavior",
     "sync",
@@ -399,70 +375,69 @@ const VALKEY_NETWORK_OPTIONS = [
     "Seconds between checks for renewed certificates.",
     valkey("Reload a renewed certificate with `CONFIG SET tls-cert-file`."),
   ),
-  bool("mptcp", false, "Accept Multipath TCP connections.", {
-    ...valkey(NO_MPTCP),
-    isImmutable: true,
-  }),
-  bool(
-    "repl-mptcp",
-    false,
-    "Use Multipath TCP for the connection to the master.",
-    {
-      ...valkey(NO_MPTCP),
-      isImmutable: true,
-    },
-  ),
-  number("rdma-port", 0n, PORTS, "Port for RDMA.", valkey(NO_RDMA)),
-  special("rdma-bind", "Addresses for RDMA.", {
-    isMultiArgument: true,
-    default: (): string => "",
-    parse: (args) => ({ value: args.map(untilNul).join(" ") }),
-    format: (addresses) => addresses,
-    rewrite: (addresses) =>
-      addresses === ""
-        ? []
-        : [{ line: `rdma-bind ${quoteArgument(addresses)}`, isForced: true }],
-    isUnchanged: (before, after) => before === after,
-  }, valkey(NO_RDMA)),
-  number(
-    "rdma-rx-size",
-    1n << 20n,
-    [64n << 10n, 16n << 20n],
-    "Bytes of an RDMA receive buffer.",
-    { ...valkey(NO_RDMA), isImmutable: true },
-  ),
-  number(
-    "rdma-completion-vector",
-    -1n,
-    [-1n, 1024n],
-    "Completion vector of RDMA queues.",
-    { ...valkey(NO_RDMA), isImmutable: true },
-  ),
+  ...sharing({ ...valkey(NO_MPTCP), isImmutable: true }, [
+    bool("mptcp", false, "Accept Multipath TCP connections."),
+    bool(
+      "repl-mptcp",
+      false,
+      "Use Multipath TCP for the connection to the master.",
+    ),
+  ]),
+  ...sharing(valkey(NO_RDMA), [
+    number("rdma-port", 0n, PORTS, "Port for RDMA."),
+    special("rdma-bind", "Addresses for RDMA.", {
+      isMultiArgument: true,
+      default: (): string => "",
+      parse: (args) => ({ value: args.map(untilNul).join(" ") }),
+      format: (addresses) => addresses,
+      rewrite: (addresses) =>
+        addresses === ""
+          ? []
+          : [{ line: `rdma-bind ${quoteArgument(addresses)}`, isForced: true }],
+      isUnchanged: (before, after) => before === after,
+    }),
+    number(
+      "rdma-rx-size",
+      1n << 20n,
+      [64n << 10n, 16n << 20n],
+      "Bytes of an RDMA receive buffer.",
+      { isImmutable: true },
+    ),
+    number(
+      "rdma-completion-vector",
+      -1n,
+      [-1n, 1024n],
+      "Completion vector of RDMA queues.",
+      { isImmutable: true },
+    ),
+  ]),
   bool("io-threads-always-active", false, "Use I/O threads under any load.", {
     ...valkey("I/O threads are always active."),
     isHidden: true,
   }),
-  number(
-    "min-io-threads-avoid-copy-reply",
-    7n,
-    [0n, INT_MAX],
-    "Number of I/O threads from which values are sent without copying.",
-    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
-  ),
-  number(
-    "min-string-size-avoid-copy-reply",
-    16384n,
-    [0n, INT_MAX],
-    "Minimum size of a value that is sent without copying.",
-    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
-  ),
-  number(
-    "min-string-size-avoid-copy-reply-threaded",
-    65536n,
-    [0n, INT_MAX],
-    "Minimum size of a value that is sent without copying when I/O threads are used.",
-    { ...valkey(NO_REPLY_REFERENCES), isHidden: true },
-  ),
+  ...sharing({
+    ...valkey("AiKv always copies values into replies."),
+    isHidden: true,
+  }, [
+    number(
+      "min-io-threads-avoid-copy-reply",
+      7n,
+      [0n, INT_MAX],
+      "Number of I/O threads from which values are sent without copying.",
+    ),
+    number(
+      "min-string-size-avoid-copy-reply",
+      16384n,
+      [0n, INT_MAX],
+      "Minimum size of a value that is sent without copying.",
+    ),
+    number(
+      "min-string-size-avoid-copy-reply-threaded",
+      65536n,
+      [0n, INT_MAX],
+      "Minimum size of a value that is sent without copying when I/O threads are used.",
+    ),
+  ]),
 ] as const;
 
 /** Valkey's other options. */

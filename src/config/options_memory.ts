@@ -5,7 +5,7 @@ import {
   parseDatabasePolicies,
 } from "./eviction_policies.ts";
 import { INT_MAX, LONG_MAX, ULONG_MAX } from "./numbers.ts";
-import { bool, number, oneOf, special } from "./option_types.ts";
+import { bool, number, oneOf, sharing, special } from "./option_types.ts";
 
 const NO_LAZY_FREE =
   "Large values are always freed incrementally on the main thread.";
@@ -37,11 +37,6 @@ export const MEMORY_OPTIONS = [
       parse: (args, { current, isAppending }) =>
         parseDatabasePolicies(args, isAppending ? current : new Map()),
       format: formatDatabasePolicies,
-      rewrite: (policies) =>
-        policies.size === 0 ? [] : [{
-          line: `maxmemory-db-policy ${formatDatabasePolicies(policies)}`,
-          isForced: true,
-        }],
     },
     { scope: "cluster", since: "aikv" },
   ),
@@ -125,22 +120,18 @@ export const MEMORY_OPTIONS = [
     "Let `SCAN` and `RANDOMKEY` delete expired keys within transactions and scripts.",
     { since: "8", isHidden: true },
   ),
-  bool(
-    "lazyfree-lazy-expire",
-    false,
-    "Free expired values in the background.",
-    {
-      noop: ONLY_UNLINK,
-    },
-  ),
-  bool(
-    "lazyfree-lazy-server-del",
-    false,
-    "Free overwritten values in the background.",
-    {
-      noop: ONLY_UNLINK,
-    },
-  ),
+  ...sharing({ noop: ONLY_UNLINK }, [
+    bool(
+      "lazyfree-lazy-expire",
+      false,
+      "Free expired values in the background.",
+    ),
+    bool(
+      "lazyfree-lazy-server-del",
+      false,
+      "Free overwritten values in the background.",
+    ),
+  ]),
   bool("lazyfree-lazy-user-del", false, "Make `DEL` behave like `UNLINK`.", {
     noop: NO_LAZY_FREE,
   }),

@@ -1,5 +1,5 @@
 import { INT_MAX, LONG_MAX, UINT_MAX } from "./numbers.ts";
-import { bool, number, oneOf, string } from "./option_types.ts";
+import { bool, number, oneOf, sharing, string } from "./option_types.ts";
 
 /** A browser sends an origin in one form only, so any other would never match. */
 function checkOrigins(text: string): string | null {
@@ -28,25 +28,24 @@ export const NETWORK_OPTIONS = [
     "Length of the kernel's accept queue for each listener.",
     { isImmutable: true },
   ),
-  number(
-    "console-port",
-    0n,
-    [0n, 65535n],
-    "HTTP port of the web console; 0 disables it.",
-    { since: "aikv" },
-  ),
-  string(
-    "console-bind",
-    "127.0.0.1",
-    "Address that the web console listens on. The console does not support TLS.",
-    { since: "aikv" },
-  ),
-  string(
-    "console-hosts",
-    "",
-    "Host names by which browsers may open the web console, separated by spaces. `localhost` and IP addresses are always allowed.",
-    { since: "aikv" },
-  ),
+  ...sharing({ since: "aikv" }, [
+    number(
+      "console-port",
+      0n,
+      [0n, 65535n],
+      "HTTP port of the web console; 0 disables it.",
+    ),
+    string(
+      "console-bind",
+      "127.0.0.1",
+      "Address that the web console listens on. The console does not support TLS.",
+    ),
+    string(
+      "console-hosts",
+      "",
+      "Host names by which browsers may open the web console, separated by spaces. `localhost` and IP addresses are always allowed.",
+    ),
+  ]),
   string("unixsocket", null, "Path of a Unix socket to listen on.", {
     form: "path",
     isImmutable: true,
@@ -96,49 +95,48 @@ export const NETWORK_OPTIONS = [
     "Maximum number of connected clients. It is lowered at startup if the open file limit is too low.",
     { isUnsigned: true, scope: "machine" },
   ),
-  number(
-    "max-new-connections-per-cycle",
-    10n,
-    [1n, 1000n],
-    "Maximum number of connections accepted per event loop iteration.",
-    {
-      isUnsigned: true,
-      since: "7.4",
-      noop: "The runtime's event loop decides how many connections to accept.",
-    },
-  ),
-  number(
-    "max-new-tls-connections-per-cycle",
-    1n,
-    [1n, 1000n],
-    "Maximum number of TLS connections accepted per event loop iteration.",
-    {
-      isUnsigned: true,
-      since: "7.4",
-      noop: "The runtime's event loop decides how many connections to accept.",
-    },
-  ),
-  number(
-    "proto-max-bulk-len",
-    512n * MIB,
-    [MIB, LONG_MAX],
-    "Maximum size of one argument of a command, and of a string value.",
-    { form: "memory", scope: "cluster" },
-  ),
-  number(
-    "client-query-buffer-limit",
-    1024n * MIB,
-    [MIB, LONG_MAX],
-    "Maximum size of a client's query buffer. A client that exceeds it is disconnected.",
-    { form: "memory", isUnsigned: true, scope: "cluster" },
-  ),
-  number(
-    "tracking-table-max-keys",
-    1000000n,
-    [0n, LONG_MAX],
-    "Maximum number of keys tracked for client-side caching; the oldest are invalidated first. 0 means no limit.",
-    { isUnsigned: true, scope: "cluster" },
-  ),
+  ...sharing({
+    since: "7.4",
+    noop: "The runtime's event loop decides how many connections to accept.",
+  }, [
+    number(
+      "max-new-connections-per-cycle",
+      10n,
+      [1n, 1000n],
+      "Maximum number of connections accepted per event loop iteration.",
+      { isUnsigned: true },
+    ),
+    number(
+      "max-new-tls-connections-per-cycle",
+      1n,
+      [1n, 1000n],
+      "Maximum number of TLS connections accepted per event loop iteration.",
+      { isUnsigned: true },
+    ),
+  ]),
+  ...sharing({ scope: "cluster" }, [
+    number(
+      "proto-max-bulk-len",
+      512n * MIB,
+      [MIB, LONG_MAX],
+      "Maximum size of one argument of a command, and of a string value.",
+      { form: "memory" },
+    ),
+    number(
+      "client-query-buffer-limit",
+      1024n * MIB,
+      [MIB, LONG_MAX],
+      "Maximum size of a client's query buffer. A client that exceeds it is disconnected.",
+      { form: "memory", isUnsigned: true },
+    ),
+    number(
+      "tracking-table-max-keys",
+      1000000n,
+      [0n, LONG_MAX],
+      "Maximum number of keys tracked for client-side caching; the oldest are invalidated first. 0 means no limit.",
+      { isUnsigned: true },
+    ),
+  ]),
   string("requirepass", null, "Password of the default user.", {
     form: "bytes",
     isSensitive: true,
@@ -161,56 +159,47 @@ export const NETWORK_OPTIONS = [
     "Pub/sub channel permissions of a new user.",
     { scope: "cluster" },
   ),
-  number(
-    "rest-port",
-    0n,
-    [0n, 65535n],
-    "HTTP port for commands, with Upstash's REST protocol; 0 disables it.",
-    { since: "aikv" },
-  ),
-  string(
-    "rest-bind",
-    "127.0.0.1",
-    "Address that `rest-port` listens on.",
-    { since: "aikv" },
-  ),
-  bool(
-    "rest-tls",
-    false,
-    "Serve HTTPS on `rest-port`, with the certificates and `tls-auth-clients` of `tls-port`.",
-    { since: "aikv" },
-  ),
-  string(
-    "rest-cors-origins",
-    "",
-    "Origins whose pages may use the REST API, such as `https://example.com`, separated by spaces. `*` allows all.",
-    { since: "aikv", validate: checkOrigins },
-  ),
-  number(
-    "metrics-port",
-    0n,
-    [0n, 65535n],
-    "HTTP port for Prometheus metrics (`/metrics`) and health probes (`/livez`, `/readyz`); 0 disables it.",
-    { since: "aikv" },
-  ),
-  string(
-    "metrics-bind",
-    "127.0.0.1",
-    "Address that `metrics-port` listens on. The metrics need no authentication.",
-    { since: "aikv" },
-  ),
-  string(
-    "metrics-hosts",
-    "",
-    "Host names by which the metrics may be requested, separated by spaces. IP addresses and names without a dot are always allowed.",
-    { since: "aikv" },
-  ),
-  string(
-    "metrics-streams",
-    "",
-    "Streams whose consumer groups are reported in the metrics, separated by commas. `db1=jobs` names a stream in database 1.",
-    { since: "aikv" },
-  ),
+  ...sharing({ since: "aikv" }, [
+    number(
+      "rest-port",
+      0n,
+      [0n, 65535n],
+      "HTTP port for commands, with Upstash's REST protocol; 0 disables it.",
+    ),
+    string("rest-bind", "127.0.0.1", "Address that `rest-port` listens on."),
+    bool(
+      "rest-tls",
+      false,
+      "Serve HTTPS on `rest-port`, with the certificates and `tls-auth-clients` of `tls-port`.",
+    ),
+    string(
+      "rest-cors-origins",
+      "",
+      "Origins whose pages may use the REST API, such as `https://example.com`, separated by spaces. `*` allows all.",
+      { validate: checkOrigins },
+    ),
+    number(
+      "metrics-port",
+      0n,
+      [0n, 65535n],
+      "HTTP port for Prometheus metrics (`/metrics`) and health probes (`/livez`, `/readyz`); 0 disables it.",
+    ),
+    string(
+      "metrics-bind",
+      "127.0.0.1",
+      "Address that `metrics-port` listens on. The metrics need no authentication.",
+    ),
+    string(
+      "metrics-hosts",
+      "",
+      "Host names by which the metrics may be requested, separated by spaces. IP addresses and names without a dot are always allowed.",
+    ),
+    string(
+      "metrics-streams",
+      "",
+      "Streams whose consumer groups are reported in the metrics, separated by commas. `db1=jobs` names a stream in database 1.",
+    ),
+  ]),
 ] as const;
 
 const TLS_FILE = { form: "path", isVolatile: true } as const;
@@ -274,42 +263,30 @@ export const TLS_OPTIONS = [
       noop: "Encrypted private keys are not supported.",
     },
   ),
-  string("tls-dh-params-file", null, "Diffie-Hellman parameters.", {
-    ...TLS_FILE,
-    noop: NOT_IN_DENO,
-  }),
-  string("tls-protocols", null, "TLS versions to offer.", {
-    noop: NOT_IN_DENO,
-  }),
-  string("tls-ciphers", null, "Ciphers for TLS 1.2 and earlier.", {
-    noop: NOT_IN_DENO,
-  }),
-  string("tls-ciphersuites", null, "Cipher suites for TLS 1.3.", {
-    noop: NOT_IN_DENO,
-  }),
-  bool(
-    "tls-prefer-server-ciphers",
-    false,
-    "Prefer the server's cipher order to the client's.",
-    { noop: NOT_IN_DENO },
-  ),
-  bool("tls-session-caching", true, "Cache TLS sessions for resumption.", {
-    noop: NOT_IN_DENO,
-  }),
-  number(
-    "tls-session-cache-size",
-    20480n,
-    [0n, INT_MAX],
-    "Maximum number of cached TLS sessions.",
-    { noop: NOT_IN_DENO },
-  ),
-  number(
-    "tls-session-cache-timeout",
-    300n,
-    [0n, INT_MAX],
-    "Seconds for which a TLS session is cached.",
-    { noop: NOT_IN_DENO },
-  ),
+  ...sharing({ noop: NOT_IN_DENO }, [
+    string("tls-dh-params-file", null, "Diffie-Hellman parameters.", TLS_FILE),
+    string("tls-protocols", null, "TLS versions to offer."),
+    string("tls-ciphers", null, "Ciphers for TLS 1.2 and earlier."),
+    string("tls-ciphersuites", null, "Cipher suites for TLS 1.3."),
+    bool(
+      "tls-prefer-server-ciphers",
+      false,
+      "Prefer the server's cipher order to the client's.",
+    ),
+    bool("tls-session-caching", true, "Cache TLS sessions for resumption."),
+    number(
+      "tls-session-cache-size",
+      20480n,
+      [0n, INT_MAX],
+      "Maximum number of cached TLS sessions.",
+    ),
+    number(
+      "tls-session-cache-timeout",
+      300n,
+      [0n, INT_MAX],
+      "Seconds for which a TLS session is cached.",
+    ),
+  ]),
   bool("tls-cluster", false, "Use TLS on the cluster bus and for `MIGRATE`."),
   bool(
     "tls-replication",

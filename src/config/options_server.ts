@@ -1,7 +1,7 @@
 import { trimAscii } from "../base/byte_string.ts";
 import { LOG_THRESHOLDS } from "./log_levels.ts";
 import { INT_MAX, INT_MIN, LONG_MAX } from "./numbers.ts";
-import { bool, flags, number, oneOf, string } from "./option_types.ts";
+import { bool, flags, number, oneOf, sharing, string } from "./option_types.ts";
 
 /** Bits of the words `shutdown-on-*` take. */
 const SHUTDOWN_FLAGS = {
@@ -54,7 +54,6 @@ function checkProcTitleTemplate(template: string): string | null {
 
 const NO_SYSLOG =
   "Syslog is not supported. Collect standard output or use `logfile`.";
-const NO_PROC_TITLE = "AiKv does not change its process title.";
 const NO_AFFINITY =
   "The runtime cannot set CPU affinity. Use taskset or a cgroup.";
 const NO_CRASH_LOG = "AiKv has no native crash handler.";
@@ -119,45 +118,32 @@ export const SERVER_OPTIONS = [
     "Format of timestamps in the log: Redis's (`legacy`), ISO 8601 with the time zone, or Unix time in milliseconds.",
     { since: "valkey" },
   ),
-  number(
-    "log-rotate-size",
-    0n,
-    [0n, LONG_MAX],
-    "Rotate the log file before it exceeds this size; 0 disables rotation by size.",
-    { form: "memory", since: "aikv" },
-  ),
-  number(
-    "log-rotate-age",
-    0n,
-    [0n, INT_MAX],
-    "Rotate the log file at this interval in seconds, aligned to midnight: 3600 is hourly and 86400 daily. 0 disables rotation by age.",
-    { since: "aikv" },
-  ),
-  number(
-    "log-rotate-keep",
-    7n,
-    [0n, INT_MAX],
-    "Number of rotated log files to keep; older ones are deleted.",
-    { since: "aikv" },
-  ),
-  bool(
-    "log-rotate-compress",
-    true,
-    "Compress rotated log files with gzip.",
-    { since: "aikv" },
-  ),
-  bool("syslog-enabled", false, "Log to syslog.", {
-    isImmutable: true,
-    noop: NO_SYSLOG,
-  }),
-  string("syslog-ident", "redis", "Syslog identity.", {
-    isImmutable: true,
-    noop: NO_SYSLOG,
-  }),
-  oneOf(
-    "syslog-facility",
-    "local0",
-    [
+  ...sharing({ since: "aikv" }, [
+    number(
+      "log-rotate-size",
+      0n,
+      [0n, LONG_MAX],
+      "Rotate the log file before it exceeds this size; 0 disables rotation by size.",
+      { form: "memory" },
+    ),
+    number(
+      "log-rotate-age",
+      0n,
+      [0n, INT_MAX],
+      "Rotate the log file at this interval in seconds, aligned to midnight: 3600 is hourly and 86400 daily. 0 disables rotation by age.",
+    ),
+    number(
+      "log-rotate-keep",
+      7n,
+      [0n, INT_MAX],
+      "Number of rotated log files to keep; older ones are deleted.",
+    ),
+    bool("log-rotate-compress", true, "Compress rotated log files with gzip."),
+  ]),
+  ...sharing({ isImmutable: true, noop: NO_SYSLOG }, [
+    bool("syslog-enabled", false, "Log to syslog."),
+    string("syslog-ident", "redis", "Syslog identity."),
+    oneOf("syslog-facility", "local0", [
       "user",
       "local0",
       "local1",
@@ -167,10 +153,8 @@ export const SERVER_OPTIONS = [
       "local5",
       "local6",
       "local7",
-    ],
-    "Syslog facility.",
-    { isImmutable: true, noop: NO_SYSLOG },
-  ),
+    ], "Syslog facility."),
+  ]),
   bool(
     "hide-user-data-from-log",
     false,
@@ -182,16 +166,17 @@ export const SERVER_OPTIONS = [
   bool("always-show-logo", false, "Print the logo in the log at startup.", {
     isImmutable: true,
   }),
-  bool("set-proc-title", true, "Set the process title.", {
-    isImmutable: true,
-    noop: NO_PROC_TITLE,
-  }),
-  string(
-    "proc-title-template",
-    "{title} {listen-addr} {server-mode}",
-    "Template of the process title.",
-    { validate: checkProcTitleTemplate, noop: NO_PROC_TITLE },
-  ),
+  ...sharing({ noop: "AiKv does not change its process title." }, [
+    bool("set-proc-title", true, "Set the process title.", {
+      isImmutable: true,
+    }),
+    string(
+      "proc-title-template",
+      "{title} {listen-addr} {server-mode}",
+      "Template of the process title.",
+      { validate: checkProcTitleTemplate },
+    ),
+  ]),
   string("locale-collate", "", "Locale used to compare strings.", {
     since: "7.4",
     noop: "AiKv always compares strings byte by byte.",
@@ -289,26 +274,20 @@ export const SERVER_OPTIONS = [
     "Milliseconds after which the software watchdog logs a stack trace.",
     { isHidden: true, noop: "AiKv has no signal-driven watchdog." },
   ),
-  string("server-cpulist", null, "CPU affinity of the main thread.", {
-    alias: "server_cpulist",
-    isImmutable: true,
-    noop: NO_AFFINITY,
-  }),
-  string("bio-cpulist", null, "CPU affinity of background threads.", {
-    alias: "bio_cpulist",
-    isImmutable: true,
-    noop: NO_AFFINITY,
-  }),
-  string("aof-rewrite-cpulist", null, "CPU affinity of AOF rewrites.", {
-    alias: "aof_rewrite_cpulist",
-    isImmutable: true,
-    noop: NO_AFFINITY,
-  }),
-  string("bgsave-cpulist", null, "CPU affinity of background saves.", {
-    alias: "bgsave_cpulist",
-    isImmutable: true,
-    noop: NO_AFFINITY,
-  }),
+  ...sharing({ isImmutable: true, noop: NO_AFFINITY }, [
+    string("server-cpulist", null, "CPU affinity of the main thread.", {
+      alias: "server_cpulist",
+    }),
+    string("bio-cpulist", null, "CPU affinity of background threads.", {
+      alias: "bio_cpulist",
+    }),
+    string("aof-rewrite-cpulist", null, "CPU affinity of AOF rewrites.", {
+      alias: "aof_rewrite_cpulist",
+    }),
+    string("bgsave-cpulist", null, "CPU affinity of background saves.", {
+      alias: "bgsave_cpulist",
+    }),
+  ]),
   oneOf(
     "oom-score-adj",
     "no",
@@ -320,92 +299,86 @@ export const SERVER_OPTIONS = [
         "AiKv does not write to /proc. Set the OOM score in the service manager.",
     },
   ),
-  number(
-    "slowlog-log-slower-than",
-    10000n,
-    [-1n, LONG_MAX],
-    "Execution time in microseconds from which a command is recorded in the slow log; -1 disables the log.",
-    { alias: "commandlog-execution-slower-than", scope: "cluster" },
-  ),
-  number(
-    "slowlog-max-len",
-    128n,
-    [0n, LONG_MAX],
-    "Maximum number of entries in the slow log.",
-    {
-      alias: "commandlog-slow-execution-max-len",
-      scope: "cluster",
-    },
-  ),
-  number(
-    "slowlog-entry-max-argc",
-    32n,
-    [2n, INT_MAX],
-    "Maximum number of arguments kept in an entry of `SLOWLOG` or `COMMANDLOG`.",
-    { since: "8.8", scope: "cluster" },
-  ),
-  number(
-    "slowlog-entry-max-string-len",
-    128n,
-    [1n, LONG_MAX],
-    "Maximum number of bytes kept of each argument in `SLOWLOG` and `COMMANDLOG`.",
-    { since: "8.8", scope: "cluster" },
-  ),
+  ...sharing({ scope: "cluster" }, [
+    number(
+      "slowlog-log-slower-than",
+      10000n,
+      [-1n, LONG_MAX],
+      "Execution time in microseconds from which a command is recorded in the slow log; -1 disables the log.",
+      { alias: "commandlog-execution-slower-than" },
+    ),
+    number(
+      "slowlog-max-len",
+      128n,
+      [0n, LONG_MAX],
+      "Maximum number of entries in the slow log.",
+      { alias: "commandlog-slow-execution-max-len" },
+    ),
+    number(
+      "slowlog-entry-max-argc",
+      32n,
+      [2n, INT_MAX],
+      "Maximum number of arguments kept in an entry of `SLOWLOG` or `COMMANDLOG`.",
+      { since: "8.8" },
+    ),
+    number(
+      "slowlog-entry-max-string-len",
+      128n,
+      [1n, LONG_MAX],
+      "Maximum number of bytes kept of each argument in `SLOWLOG` and `COMMANDLOG`.",
+      { since: "8.8" },
+    ),
+  ]),
   bool(
     "off-cpu-tracking",
     false,
     "Add each command's argument count and CPU time to the reply of `SLOWLOG GET`.",
     { since: "8.12" },
   ),
-  number(
-    "commandlog-request-larger-than",
-    1048576n,
-    [-1n, LONG_MAX],
-    "Request size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "commandlog-large-request-max-len",
-    128n,
-    [0n, LONG_MAX],
-    "Maximum number of large requests in `COMMANDLOG`.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "commandlog-reply-larger-than",
-    1048576n,
-    [-1n, LONG_MAX],
-    "Reply size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "commandlog-large-reply-max-len",
-    128n,
-    [0n, LONG_MAX],
-    "Maximum number of large replies in `COMMANDLOG`.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "hotkeys-top-k",
-    0n,
-    [0n, 1000n],
-    "Number of most accessed keys that `HOTKEYS GET` reports, with their accesses per second; 0 disables this tracking.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "hotkeys-sampling-percentage",
-    1n,
-    [1n, 100n],
-    "Percentage of accesses sampled for `hotkeys-top-k`.",
-    { since: "valkey", scope: "cluster" },
-  ),
-  number(
-    "hotkeys-window-seconds",
-    1n,
-    [1n, 300n],
-    "Length in seconds of the window that `hotkeys-top-k` reports on.",
-    { since: "valkey", scope: "cluster" },
-  ),
+  ...sharing({ since: "valkey", scope: "cluster" }, [
+    number(
+      "commandlog-request-larger-than",
+      1048576n,
+      [-1n, LONG_MAX],
+      "Request size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
+    ),
+    number(
+      "commandlog-large-request-max-len",
+      128n,
+      [0n, LONG_MAX],
+      "Maximum number of large requests in `COMMANDLOG`.",
+    ),
+    number(
+      "commandlog-reply-larger-than",
+      1048576n,
+      [-1n, LONG_MAX],
+      "Reply size in bytes from which a command is recorded in `COMMANDLOG`; -1 disables this log.",
+    ),
+    number(
+      "commandlog-large-reply-max-len",
+      128n,
+      [0n, LONG_MAX],
+      "Maximum number of large replies in `COMMANDLOG`.",
+    ),
+    number(
+      "hotkeys-top-k",
+      0n,
+      [0n, 1000n],
+      "Number of most accessed keys that `HOTKEYS GET` reports, with their accesses per second; 0 disables this tracking.",
+    ),
+    number(
+      "hotkeys-sampling-percentage",
+      1n,
+      [1n, 100n],
+      "Percentage of accesses sampled for `hotkeys-top-k`.",
+    ),
+    number(
+      "hotkeys-window-seconds",
+      1n,
+      [1n, 300n],
+      "Length in seconds of the window that `hotkeys-top-k` reports on.",
+    ),
+  ]),
   number(
     "latency-monitor-threshold",
     0n,

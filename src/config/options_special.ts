@@ -222,7 +222,6 @@ function parseBind(args: readonly string[]): Parsed<readonly string[]> {
 /** Options with a format of their own. */
 export const SPECIAL_OPTIONS = [
   special("dir", "Working directory, which holds the data files.", {
-    isMultiArgument: false,
     default: (): string => ".",
     parse: (args, context) => {
       if (args.length !== 1) return WRONG_COUNT;
@@ -286,10 +285,6 @@ export const SPECIAL_OPTIONS = [
       default: () => DEFAULT_OOM_SCORES,
       parse: (args, context) => parseOomScores(args, context.warn),
       format: (values) => values.join(" "),
-      rewrite: (values) => [{
-        line: `oom-score-adj-values ${values.join(" ")}`,
-        isForced: !sameList(values, DEFAULT_OOM_SCORES),
-      }],
       isUnchanged: sameList,
     },
     {
@@ -301,7 +296,6 @@ export const SPECIAL_OPTIONS = [
     "notify-keyspace-events",
     "Classes of keyspace notifications to publish, one letter per class.",
     {
-      isMultiArgument: false,
       default: () => 0,
       parse: parseEvents,
       format: formatKeyspaceEvents,
@@ -322,10 +316,6 @@ export const SPECIAL_OPTIONS = [
       default: (): LogLevels => ({}),
       parse: (args) => parseLogLevels(args),
       format: formatLogLevels,
-      rewrite: (levels) =>
-        Object.keys(levels).length === 0
-          ? []
-          : [{ line: `log-levels ${formatLogLevels(levels)}`, isForced: true }],
     },
     { since: "aikv" },
   ),
@@ -352,13 +342,6 @@ export const SPECIAL_OPTIONS = [
       default: (): MasterAddress | null => null,
       parse: (args) => parseReplicaOf(args),
       format: (master) => master ? `${master.host} ${master.port}` : "",
-      rewrite: (master) =>
-        master
-          ? [{
-            line: `replicaof ${master.host} ${master.port}`,
-            isForced: true,
-          }]
-          : [],
     },
     { alias: "slaveof", isImmutable: true },
   ),

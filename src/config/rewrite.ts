@@ -57,10 +57,7 @@ class RewriteState {
       const name = line === "" || line[0] === "#" ? "" : this.#optionOf(line);
       // Lines that cannot be understood are kept for the reader, as comments.
       this.#lines.push(name === null ? `# ??? ${line}` : line);
-      if (!name) continue;
-      const lines = this.#linesByOption.get(name);
-      if (lines) lines.push(index);
-      else this.#linesByOption.set(name, [index]);
+      if (name) this.#linesByOption.getOrInsert(name, []).push(index);
     }
   }
 

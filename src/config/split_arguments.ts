@@ -3,6 +3,7 @@
  * All texts are byte strings.
  */
 
+import { untilNul } from "../base/byte_string.ts";
 const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   r: "\r",
@@ -11,57 +12,23 @@ const ESCAPES: Readonly<Record<string, string>> = {
   a: "\x07",
 };
 
-const HEX_ESCAPE = /\\x([0-9a-fA-F]{2})/y;
+/** Only these four spaces end a word, though \v and \f are skipped before one. */
+const PLAIN = /[^ \t\n\r"']*/.source;
+/** The closing quote follows an even number of backslashes. */
+const DOUBLE_QUOTED = /"(.*?(?<!\\)(?:\\\\)*)"/.source;
+/** The only escape is `\'`. */
+const SINGLE_QUOTED = /'(.*?)(?<!\\)'/.source;
+const ARGUMENT = new RegExp(
+  `(?![ \t-\r]|$)(${PLAIN})(?:${DOUBLE_QUOTED}|${SINGLE_QUOTED})?(.?)`,
+  "gs",
+);
 
-function isSpace(char: string): boolean {
-  return char === " " || (char >= "\t" && char <= "\r");
-}
-
-/** Where a quoted part ends, and what it says. */
-interface Quoted {
-  readonly text: string;
-  /** Index of the closing quote. */
-  readonly end: number;
-}
-
-/** Reads from just after a `"`; `null` if it never ends or text is glued to it. */
-function readDoubleQuoted(line: string, start: number): Quoted | null {
-  let text = "";
-  for (let i = start; i < line.length; i++) {
-    const char = line[i];
-    if (char === '"') return closing(line, i, text);
-    if (char !== "\\" || i + 1 >= line.length) {
-      text += char;
-      continue;
-    }
-    HEX_ESCAPE.lastIndex = i;
-    const hex = HEX_ESCAPE.exec(line);
-    if (hex) {
-      text += String.fromCharCode(parseInt(hex[1], 16));
-      i += 3;
-    } else {
-      i++;
-      text += ESCAPES[line[i]] ?? line[i];
-    }
-  }
-  return null;
-}
-
-/** Reads from just after a `'`; the only escape is `\'`. */
-function readSingleQuoted(line: string, start: number): Quoted | null {
-  let text = "";
-  for (let i = start; i < line.length; i++) {
-    if (line[i] === "'") return closing(line, i, text);
-    if (line[i] === "\\" && line[i + 1] === "'") i++;
-    text += line[i];
-  }
-  return null;
-}
-
-/** Ends a quoted part, which also has to be the end of its argument. */
-function closing(line: string, end: number, text: string): Quoted | null {
-  const next = line[end + 1];
-  return next === undefined || isSpace(next) ? { text, end } : null;
+function unescaped(text: string): string {
+  return text.replace(
+    /\\(?:x([\da-fA-F]{2})|(.))/gs,
+    (_, hex, char) =>
+      hex ? String.fromCharCode(parseInt(hex, 16)) : ESCAPES[char] ?? char,
+  );
 }
 
 /**
@@ -78,32 +45,13 @@ function closing(line: string, end: number, text: string): Quoted | null {
  * ```
  */
 export function splitArguments(line: string): string[] | null {
-  const source = line.includes("\0") ? line.slice(0, line.indexOf("\0")) : line;
   const result: string[] = [];
-  let i = 0;
-  for (;;) {
-    while (i < source.length && isSpace(source[i])) i++;
-    if (i >= source.length) return result;
-    let token = "";
-    for (; i < source.length; i++) {
-      const char = source[i];
-      if (char === '"' || char === "'") {
-        const quoted = char === '"'
-          ? readDoubleQuoted(source, i + 1)
-          : readSingleQuoted(source, i + 1);
-        if (!quoted) return null;
-        token += quoted.text;
-        i = quoted.end + 1;
-        break;
-      }
-      // Only these four end a token, though \v and \f are skipped before one.
-      if (char === " " || char === "\n" || char === "\r" || char === "\t") {
-        break;
-      }
-      token += char;
-    }
-    result.push(token);
+  for (const match of untilNul(line).matchAll(ARGUMENT)) {
+    const [, plain, double = "", single = "", next] = match;
+    if (/[^ \t-\r]/.test(next)) return null;
+    result.push(plain + unescaped(double) + single.replaceAll("\\'", "'"));
   }
+  return result;
 }
 
 const QUOTED: Readonly<Record<string, string>> = {

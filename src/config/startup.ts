@@ -1,5 +1,10 @@
 import { fromText, toText } from "../base/byte_string.ts";
-import { absolutePath, parseCommandLine } from "./command_line.ts";
+import {
+  absolutePath,
+  type Exit,
+  exit,
+  parseCommandLine,
+} from "./command_line.ts";
 import type { Config } from "./config.ts";
 import { databasePoliciesProblem } from "./eviction_policies.ts";
 import {
@@ -17,12 +22,7 @@ export type Startup =
     /** There was something to load: a file, standard input or options. */
     readonly isConfigured: boolean;
   }
-  | {
-    readonly action: "exit";
-    readonly exitCode: number;
-    readonly stdout: string;
-    readonly stderr: string;
-  };
+  | Exit;
 
 /** `save ""` asks for no persistence, unless the configuration names another kind. */
 function turnOffWithSavePoints(config: Config): void {
@@ -57,19 +57,13 @@ export function startUp(
     }
   } catch (error) {
     if (!(error instanceof StartupError)) throw error;
-    return {
-      action: "exit",
-      exitCode: error.exitCode,
-      stdout: "",
-      stderr: toText(error.stderr),
-    };
+    return exit(error.exitCode, "", toText(error.stderr));
   }
   if (config.values.save.length === 0) turnOffWithSavePoints(config);
   // `databases` may come later in the file than the policies.
   const problem = databasePoliciesProblem(config.values);
   if (problem !== null) {
-    const stderr = `Invalid maxmemory-db-policy: ${problem}\n`;
-    return { action: "exit", exitCode: 1, stdout: "", stderr };
+    return exit(1, "", `Invalid maxmemory-db-policy: ${problem}\n`);
   }
   return {
     action: "serve",

@@ -22,11 +22,12 @@ function subcommand(
   summary: string,
   handler: (call: Call) => void,
   parameters: CommandSpec["arguments"] = [],
+  since = "0.3.0",
 ): CommandSpec {
   return {
     name,
     summary,
-    since: "0.3.0",
+    since,
     group: "archive",
     complexity: "O(N) for N bytes of reply",
     arity: 2 + parameters.length,
@@ -280,30 +281,26 @@ export const archive: CommandSpec = {
       holdHandler,
       [string("name"), integer("offset")],
     ),
-    {
-      ...subcommand(
-        "lineage",
-        "Returns what identifies the server as the source of an archive.",
-        lineageHandler,
-        [string("replicationid"), integer("offset"), string("cluster")],
-      ),
-      since: "0.7.0",
-    },
+    subcommand(
+      "lineage",
+      "Returns what identifies the server as the source of an archive.",
+      lineageHandler,
+      [string("replicationid"), integer("offset"), string("cluster")],
+      "0.7.0",
+    ),
     subcommand(
       "read",
       "Returns the replication stream after a position, with its times.",
       readHandler,
       [string("replicationid"), integer("offset"), integer("time")],
     ),
-    {
-      ...subcommand(
-        "receipt",
-        "Records that an archive has the data of this server.",
-        receiptHandler,
-        [string("name"), string("receipt"), string("replicationid")],
-      ),
-      since: "0.7.0",
-    },
+    subcommand(
+      "receipt",
+      "Records that an archive has the data of this server.",
+      receiptHandler,
+      [string("name"), string("receipt"), string("replicationid")],
+      "0.7.0",
+    ),
     subcommand(
       "release",
       "Stops keeping the replication stream.",

@@ -4,7 +4,7 @@
  */
 
 import { SLOTS } from "../../base/key_slot.ts";
-import { rangesText } from "../../base/slot_ranges.ts";
+import { rangesText, uncovered } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../../cluster/topology/view.ts";
 
 /** The slots of a shard from a time on, each as ranges such as `0-99,200`. */
@@ -31,15 +31,7 @@ function unassignedOf({ shards }: ClusterView): string {
   if (shards.reduce((sum, shard) => sum + shard.slotCount, 0) === SLOTS) {
     return "";
   }
-  const owned = shards.flatMap(({ slots }) => slots)
-    .sort((a, b) => a.first - b.first);
-  const ends = [...owned, { first: SLOTS, last: SLOTS }];
-  return rangesText(
-    ends.map(({ first }, index) => ({
-      first: index === 0 ? 0 : ends[index - 1].last + 1,
-      last: first - 1,
-    })).filter(({ first, last }) => first <= last),
-  );
+  return rangesText(uncovered(shards.flatMap(({ slots }) => slots)));
 }
 
 /** Changes in the order of their times. */

@@ -1,6 +1,10 @@
 /** Plans which slots go where, so that shards own equal numbers and as few as possible move. */
 
-import { SLOT_COUNT, type SlotRange } from "../../base/slot_ranges.ts";
+import {
+  SLOT_COUNT,
+  type SlotRange,
+  uncovered,
+} from "../../base/slot_ranges.ts";
 import { countOf, takeLast } from "../local_cluster/shares.ts";
 
 /** A shard's slots, and its part in the plan. */
@@ -16,18 +20,6 @@ export interface Transfer {
   readonly from: number | undefined;
   readonly to: number;
   readonly slots: readonly SlotRange[];
-}
-
-/** The slots that none of these ranges contains. */
-export function uncovered(ranges: readonly SlotRange[]): SlotRange[] {
-  const gaps: SlotRange[] = [];
-  let next = 0;
-  for (const { first, last } of ranges.toSorted((a, b) => a.first - b.first)) {
-    if (first > next) gaps.push({ first: next, last: first - 1 });
-    next = Math.max(next, last + 1);
-  }
-  if (next < SLOT_COUNT) gaps.push({ first: next, last: SLOT_COUNT - 1 });
-  return gaps;
 }
 
 /** The transfers that balance the shards. Those of unowned slots come first. */

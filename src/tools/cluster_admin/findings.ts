@@ -1,7 +1,6 @@
 /** Diagnoses a cluster: what is wrong, and what to do about it. */
 
-import { rangesText } from "../../base/slot_ranges.ts";
-import { uncovered } from "./balance.ts";
+import { rangesText, uncovered } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "./discovery.ts";
 import { chooseMasters } from "./masters.ts";
 import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";

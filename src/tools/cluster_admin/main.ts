@@ -17,6 +17,7 @@ import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
 import { ConfigurationError, FolderError } from "../local_cluster/errors.ts";
 import { connectLocally } from "../local_cluster/host.ts";
+import { NodeError } from "../local_cluster/node_client.ts";
 import { apply } from "./apply.ts";
 import { compare } from "./compare.ts";
 import { Connections } from "./connections.ts";
@@ -38,8 +39,13 @@ const CHANGES = {
   "restore-masters": restoreMasters,
   "rotate-secret": rotateSecret,
 };
-const EXPECTED = [AdminError, ConfigurationError, FolderError, ServerError];
-const encoder = new TextEncoder();
+const EXPECTED = [
+  AdminError,
+  ConfigurationError,
+  FolderError,
+  NodeError,
+  ServerError,
+];
 
 /** Runs `aikv-cluster` with these arguments, and exits. */
 export async function runCluster(
@@ -47,21 +53,22 @@ export async function runCluster(
   args: readonly string[],
 ): Promise<void> {
   const [command, ...rest] = args;
-  if (!isCommand(command) || args.includes("--help") || args.includes("-h")) {
-    return await runLocalCluster(platform, args);
-  }
+  const isLocal = !isCommand(command) || args.includes("--help") ||
+    args.includes("-h");
   // A closed pipe is no reason to leave a change half done.
   const write = writerTo(platform.writeStandardOutput);
   const { clock, terminalColumns: columns } = platform;
   const screen = new Screen({ columns, write }, clock);
-  let isSuccess = false;
+  let isSuccess = true;
   try {
-    isSuccess = await run(platform, screen, new Options(command, rest));
+    if (isLocal) await runLocalCluster(platform, args);
+    else isSuccess = await run(platform, screen, new Options(command, rest));
   } catch (error) {
     const message = messageOf(error);
     // A line of progress may be standing there.
-    if (columns() !== undefined) write("\r\x1b[K");
-    platform.writeStandardError(encoder.encode(`${message}\n`));
+    if (!isLocal && columns() !== undefined) write("\r\x1b[K");
+    writerTo(platform.writeStandardError)(`${message}\n`);
+    isSuccess = false;
   }
   platform.exit(isSuccess ? EXIT_OK : EXIT_ENVIRONMENT);
 }

@@ -69,14 +69,9 @@ async function slowScripts(
   reports: readonly Report[],
 ): Promise<Finding[]> {
   if (reports.length === 0) return [];
-  try {
-    const server = connections.at(reports[0].address);
-    const advice = await server.call("CLUSTER", "HOTPREFIXES", "ADVICE");
-    return byteStringsOf(advice).map((text) => warning(toText(text), ""));
-  } catch (error) {
-    ignoreServerError(error);
-    return [];
-  }
+  const advice = await connections.at(reports[0].address)
+    .call("CLUSTER", "HOTPREFIXES", "ADVICE").catch(ignoreServerError);
+  return byteStringsOf(advice ?? []).map((text) => warning(toText(text), ""));
 }
 
 /** Prints findings, and returns whether none is a problem. */

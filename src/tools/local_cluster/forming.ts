@@ -23,28 +23,25 @@ export async function form(
   joined: number,
   replicas: number,
 ): Promise<void> {
+  using connections = new DisposableStack();
   const clients: NodeClient[] = [];
-  try {
-    for (const node of nodes.slice(joined)) {
-      clients.push(await NodeClient.connect(host, node));
-    }
-    const isNew = joined === 0;
-    const { settings } = nodes[0];
-    const first = ["127.0.0.1", settings.port, busPortOf(settings)];
-    for (const client of isNew ? clients.slice(1) : clients) {
-      await client.call("CLUSTER", "MEET", ...first);
-    }
-    const masters = clients.slice(0, masterCount(clients.length, replicas));
-    if (isNew) await giveSlots(masters);
-    for (const master of masters) {
-      await master.call("CLUSTER", "PREFERRED", "YES");
-    }
-    for (const [index, replica] of clients.slice(masters.length).entries()) {
-      const id = await masters[index % masters.length].text("CLUSTER", "MYID");
-      await replica.call("CLUSTER", "REPLICATE", id);
-    }
-  } finally {
-    for (const client of clients) client.close();
+  for (const node of nodes.slice(joined)) {
+    clients.push(connections.use(await NodeClient.connect(host, node)));
+  }
+  const isNew = joined === 0;
+  const { settings } = nodes[0];
+  const first = ["127.0.0.1", settings.port, busPortOf(settings)];
+  for (const client of isNew ? clients.slice(1) : clients) {
+    await client.call("CLUSTER", "MEET", ...first);
+  }
+  const masters = clients.slice(0, masterCount(clients.length, replicas));
+  if (isNew) await giveSlots(masters);
+  for (const master of masters) {
+    await master.call("CLUSTER", "PREFERRED", "YES");
+  }
+  for (const [index, replica] of clients.slice(masters.length).entries()) {
+    const id = await masters[index % masters.length].text("CLUSTER", "MYID");
+    await replica.call("CLUSTER", "REPLICATE", id);
   }
 }
 

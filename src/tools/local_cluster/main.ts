@@ -5,25 +5,21 @@
  */
 
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
-import { FileError } from "../../base/file_error.ts";
 import { sleep } from "../../base/sleep.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { checkPath } from "../../base/typed_path.ts";
-import { AdminError } from "../cluster_admin/parts.ts";
 import { writerTo } from "../common/screen.ts";
 import { parseServe, parseTakeOver } from "../machine/options.ts";
 import type { CommandParts } from "../machine/parts.ts";
-import { ConfigurationError, FolderError } from "./errors.ts";
 import { ClusterFolder } from "./folder.ts";
 import { connectLocally } from "./host.ts";
 import { run } from "./mod.ts";
-import { NodeError } from "./node_client.ts";
 import { parseOptions, USAGE } from "./options.ts";
 
 const SIGINT_COPIES_MS = 500;
 
-/** Runs a command for the cluster on this machine, and exits. */
+/** Runs a command for the cluster on this machine. `runCluster` reports its errors. */
 export async function runLocalCluster(
   platform: ToolPlatform,
   args: readonly string[],
@@ -66,30 +62,13 @@ export async function runLocalCluster(
       onSignal("SIGHUP", () => {});
     },
   };
-  try {
-    platform.exit(await dispatch(parts, args));
-  } catch (error) {
-    const expected = [
-      ...[AdminError, ConfigurationError, FileError, FolderError],
-      ...[NodeError, UsageError],
-    ];
-    if (!expected.some((kind) => error instanceof kind)) throw error;
-    const { message } = error as Error;
-    printError(
-      error instanceof FileError ? `${error.path}: ${message}` : message,
-    );
-    if (error instanceof UsageError) {
-      printError("aikv-cluster --help lists all options.");
-    }
-    platform.exit(EXIT_ENVIRONMENT);
-  }
+  await dispatch(parts, args);
 }
 
-/** Resolves to the exit code. */
 async function dispatch(
   parts: CommandParts,
   args: readonly string[],
-): Promise<number> {
+): Promise<void> {
   const { files, printError } = parts;
   const here = files.currentDirectory();
   const checkDirectory = (path: string): void => {
@@ -107,11 +86,10 @@ async function dispatch(
     return await takeOver(parts, parseTakeOver(rest, here));
   }
   const request = parseOptions(args, here, checkDirectory);
-  const code = await run(parts, request);
+  await run(parts, request);
   const { kind } = new ClusterFolder(files, request.directory);
   if (command === "stop" && kind === "serve") {
     const { stopEtcd } = await import("../machine/serve.ts");
     await stopEtcd(parts, request.directory);
   }
-  return code;
 }

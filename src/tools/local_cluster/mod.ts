@@ -5,7 +5,7 @@
  * @module
  */
 
-import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { AdminError } from "../cluster_admin/parts.ts";
 import { lostLine, notReadyLine, readyLines } from "./announcements.ts";
 import { ClusterFolder, type LocalNode } from "./folder.ts";
 import type { Host } from "./host.ts";
@@ -32,25 +32,24 @@ export interface LocalClusterParts extends Omit<Host, "log"> {
 
 const POLL_MS = 50;
 
-/** Does what was asked for; resolves to the exit code. main.ts lists the expected errors. */
+/** Does what was asked for, or rejects with one of the errors that `runCluster` expects. */
 export async function run(
   parts: LocalClusterParts,
   request: Request,
-): Promise<number> {
+): Promise<void> {
   const folder = new ClusterFolder(parts.files, request.directory);
-  switch (request.command) {
-    case "start":
-      return await start(parts, folder, request.options);
-    case "stop":
-      return await stop(parts, folder);
+  if (request.command === "start") {
+    return await start(parts, folder, request.options);
   }
+  const hasRun = await shutDown(parts, folder);
+  parts.print(hasRun ? "All nodes have stopped." : "No nodes are running.");
 }
 
 async function start(
   parts: LocalClusterParts,
   folder: ClusterFolder,
   options: StartOptions,
-): Promise<number> {
+): Promise<void> {
   const { cores, onInterrupt, printError } = parts;
   folder.requireKind("start");
   if (folder.isUsed && folder.isLocked()) {
@@ -63,21 +62,16 @@ async function start(
   if (options.isInBackground) return await startInBackground(parts, folder);
   if (folder.facts.joined > 0) await endOrphans(parts, folder);
   if (!folder.lock()) {
-    printError(
+    throw new AdminError(
       `Another process has just started the cluster in ${folder.path}.`,
     );
-    return EXIT_ENVIRONMENT;
   }
   const log = logOf(parts, folder);
   const service = new Service({ ...parts, log }, folder);
   onInterrupt(() => service.end());
   const failure = await service.run();
-  if (failure !== undefined) {
-    printError(failure);
-    return EXIT_ENVIRONMENT;
-  }
+  if (failure !== undefined) throw new AdminError(failure);
   log("All nodes have stopped.");
-  return EXIT_OK;
 }
 
 /** Returns a function that prints a line, and adds it to the log of a locked folder. */
@@ -96,30 +90,24 @@ async function extend(
   parts: LocalClusterParts,
   folder: ClusterFolder,
   options: StartOptions,
-): Promise<number> {
-  const { cores, print, printError, sleep } = parts;
+): Promise<void> {
+  const { cores, print, sleep } = parts;
   const { nodes = 0, directives } = options;
   if (nodes <= folder.facts.nodes || directives.length > 0) {
-    printError(
+    throw new AdminError(
       `The cluster in ${folder.path} is already running. While it runs, the only possible change is to increase --nodes.`,
     );
-    return EXIT_ENVIRONMENT;
   }
   const newLines = folder.followLog();
   folder.configure(options, cores);
   for (let isDone = false; !isDone; await sleep(POLL_MS)) {
     isDone = folder.facts.joined === nodes;
     for (const line of newLines()) print(line);
-    if (!folder.isLocked()) {
-      printError("The cluster has stopped.");
-      return EXIT_ENVIRONMENT;
-    }
+    if (!folder.isLocked()) throw new AdminError("The cluster has stopped.");
   }
   const waiting = { ...parts, log: print };
   const problem = await awaitReplication(waiting, folder.nodes, () => false);
-  if (problem === undefined) return EXIT_OK;
-  printError(notReadyLine(problem));
-  return EXIT_ENVIRONMENT;
+  if (problem !== undefined) throw new AdminError(notReadyLine(problem));
 }
 
 /** Ends nodes that have outlived the process that looked after them. */
@@ -139,8 +127,8 @@ export async function endOrphans(
 async function startInBackground(
   parts: LocalClusterParts,
   folder: ClusterFolder,
-): Promise<number> {
-  const { onInterrupt, ownPath, print, printError, programs, sleep } = parts;
+): Promise<void> {
+  const { onInterrupt, ownPath, print, programs, sleep } = parts;
   const program = programs.start(ownPath, {
     args: ["start", "--dir", folder.path],
     directory: folder.path,
@@ -164,18 +152,7 @@ async function startInBackground(
   };
   const end = program.end.then(({ errorText }) => errorText.trim());
   const failure = await Promise.race([end, serve()]);
-  if (failure === undefined) return EXIT_OK;
-  printError(failure);
-  return EXIT_ENVIRONMENT;
-}
-
-async function stop(
-  parts: LocalClusterParts,
-  folder: ClusterFolder,
-): Promise<number> {
-  const hasRun = await shutDown(parts, folder);
-  parts.print(hasRun ? "All nodes have stopped." : "No nodes are running.");
-  return EXIT_OK;
+  if (failure !== undefined) throw new AdminError(failure);
 }
 
 /** Ends nodes, and with them the process that looks after them; whether there were any. */

@@ -2,7 +2,7 @@
 
 import { type ByteString, decodeText, toText } from "../../base/byte_string.ts";
 import { ConnectError } from "../../base/connect_error.ts";
-import type { Files, Stream } from "../../base/interfaces.ts";
+import type { Files } from "../../base/interfaces.ts";
 import {
   RespClient,
   RespConnectionError,
@@ -50,13 +50,10 @@ export class NodeClient {
     node: LocalNode,
   ): Promise<NodeClient> {
     const { port } = node.settings;
-    let stream: Stream;
-    try {
-      stream = await connect(port);
-    } catch (error) {
+    const stream = await connect(port).catch((error) => {
       if (!(error instanceof ConnectError)) throw error;
       throw new NodeError(node, "is not responding", true);
-    }
+    });
     const client = new NodeClient(
       node,
       new RespClient(stream, SILENCE_MS_MAX),
@@ -75,7 +72,7 @@ export class NodeClient {
         true,
       );
     } catch (error) {
-      client.close();
+      client.#client.close();
       throw error;
     }
   }
@@ -92,14 +89,11 @@ export class NodeClient {
 
   /** The reply to a command of byte strings; rejects with {@linkcode NodeError} if it is an error. */
   async call(...args: readonly (ByteString | number)[]): Promise<RespReply> {
-    let reply: RespReply;
-    try {
-      reply = await this.#client.call(...args);
-    } catch (error) {
+    const reply = await this.#client.call(...args).catch((error) => {
       if (!(error instanceof RespConnectionError)) throw error;
       const { isTimeout, message } = error;
       throw new NodeError(this.#node, `is unreachable: ${message}`, !isTimeout);
-    }
+    });
     if (!(reply instanceof RespError)) return reply;
     throw new NodeError(
       this.#node,
@@ -118,12 +112,8 @@ export class NodeClient {
     }
   }
 
-  close(): void {
-    this.#client.close();
-  }
-
   [Symbol.dispose](): void {
-    this.close();
+    this.#client.close();
   }
 }
 

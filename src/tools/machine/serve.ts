@@ -5,7 +5,7 @@
  * @module
  */
 
-import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
+import { AdminError } from "../cluster_admin/parts.ts";
 import { addressText } from "../common/address.ts";
 import { readSecrets } from "../common/secret_file.ts";
 import { FolderError } from "../local_cluster/errors.ts";
@@ -22,11 +22,11 @@ import type { ServeOptions } from "./options.ts";
 import { type CommandParts, connectionsOf } from "./parts.ts";
 import { configure, hasWrongEtcd, plannedFacts } from "./setup.ts";
 
-/** Runs this machine until it is told to end; resolves to the exit code. */
+/** Runs this machine until it is told to end. */
 export async function serve(
   parts: CommandParts,
   options: ServeOptions,
-): Promise<number> {
+): Promise<void> {
   const { files, network, printError } = parts;
   const secrets = readSecrets(files, options.secretFile, SECRET_LENGTH_MIN, 2);
   const folder = new MachineFolder(files, options.directory);
@@ -61,11 +61,10 @@ export async function serve(
   log(`Starting ${addressText(facts.own)} in ${folder.path}`);
   const failure = await machine.run();
   if (failure !== undefined) {
-    logOf({ ...parts, print: printError }, cluster)(failure);
-    return EXIT_ENVIRONMENT;
+    cluster.log(new Date(parts.clock.nowMs()).toISOString(), failure);
+    throw new AdminError(failure);
   }
   log("This machine has stopped.");
-  return EXIT_OK;
 }
 
 /** Completes `stop` for a machine whose supervisor was killed. */

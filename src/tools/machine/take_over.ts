@@ -1,6 +1,5 @@
 /** `aikv-cluster take-over`: has the last machine of a cluster go on alone. */
 
-import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
 import { isReport, type Report, shardsOf } from "../cluster_admin/survey.ts";
@@ -15,12 +14,12 @@ import { askOwn, findRival, isServing, problemOf } from "./shard_member.ts";
 
 const POLL_MS = 100;
 
-/** Says what may be lost, and asks the machine's supervisor to do it; resolves to the exit code. */
+/** Says what may be lost, and asks the machine's supervisor to do it. */
 export async function takeOver(
   parts: CommandParts,
   { directory, acceptsDataLoss }: TakeOverOptions,
-): Promise<number> {
-  const { files, print, printError, sleep } = parts;
+): Promise<void> {
+  const { files, print, sleep } = parts;
   const folder = new MachineFolder(files, directory);
   const { facts, cluster } = folder;
   if (!facts.hasEtcd) {
@@ -37,8 +36,9 @@ export async function takeOver(
     const own = await checkLast(parts, folder, facts);
     print(lossText(own, listText(othersOf(facts))));
     if (!acceptsDataLoss) {
-      printError("Nothing was changed. To go on, add --accept-data-loss yes.");
-      return EXIT_ENVIRONMENT;
+      throw new AdminError(
+        "Nothing was changed. To go on, add --accept-data-loss yes.",
+      );
     }
     const { nodes } = shardsOf(own.lines)
       .find(({ nodes }) => nodes.includes(own.self))!;
@@ -63,7 +63,6 @@ export async function takeOver(
   print(
     "This machine serves alone. Add others with aikv-cluster serve and empty directories.",
   );
-  return EXIT_OK;
 }
 
 /** Resolves to the report of the machine's node; rejects with {@linkcode AdminError} unless it is the last. */

@@ -42,7 +42,6 @@ export const BLOOM_OPTIONS = [
     "bf-error-rate",
     "False positive rate of a Bloom filter that is created without one; at most 0.25.",
     {
-      isMultiArgument: false,
       default: () => DEFAULT_ERROR_RATE,
       parse: parseErrorRate,
       format: ({ text }) => text,

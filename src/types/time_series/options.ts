@@ -129,7 +129,6 @@ export const TIME_SERIES_OPTIONS = [
     "ts-ignore-max-val-diff",
     "Second `IGNORE` threshold of a time series that is created without them.",
     {
-      isMultiArgument: false,
       default: () => ({ value: 0, text: "0" }),
       parse: parseThreshold,
       format: ({ value }) => value.toFixed(6),
@@ -144,7 +143,6 @@ export const TIME_SERIES_OPTIONS = [
     "ts-compaction-policy",
     "Compaction rules for each time series that `TS.ADD`, `TS.INCRBY` or `TS.DECRBY` creates: `aggregator:bucket:retention[:alignment]`, separated by `;`. Durations end in `m` (milliseconds), `s`, `M` (minutes), `h` or `d`.",
     {
-      isMultiArgument: false,
       default: () => ({ value: [], text: "" }),
       parse: parsePolicy,
       format: ({ value }) => value.map(ruleText).join(";"),

@@ -90,7 +90,7 @@ export class Archive {
     const [other] = await this.storage.list("");
     if (other === undefined) return;
     throw new Refusal(
-      `${this.storage.location} is neither empty nor an archive: it contains ${other.name}.`,
+      `${this.storage.location} is neither empty nor an archive: it contains ${other}.`,
     );
   }
 
@@ -151,7 +151,7 @@ export class Archive {
     if (!isIdle(segment)) throw damage;
     const successor =
       (await this.storage.list(`${CHAINS}${segment.chain}/log/`))
-        .flatMap(({ name }) => parseSegmentName(name) ?? [])
+        .flatMap((name) => parseSegmentName(name) ?? [])
         .find(({ start, end }) =>
           start.timeMs === segment.start.timeMs &&
           start.offset === segment.start.offset &&

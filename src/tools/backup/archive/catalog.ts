@@ -3,7 +3,6 @@
  * index that a crash could leave behind: an object exists completely or not at all.
  */
 
-import type { StoredObject } from "../storage/storage.ts";
 import {
   epochOf,
   parseSegmentName,
@@ -68,9 +67,9 @@ function link(segments: readonly SegmentName[]): SegmentName[][] {
 }
 
 /** Makes sense of a listing of `chains/`. */
-export function catalogOf(objects: readonly StoredObject[]): Catalog {
-  const segments = objects.flatMap(({ name }) => parseSegmentName(name) ?? []);
-  const snapshots = objects.flatMap(({ name }) => parseSnapshotName(name) ?? [])
+export function catalogOf(objects: readonly string[]): Catalog {
+  const segments = objects.flatMap((name) => parseSegmentName(name) ?? []);
+  const snapshots = objects.flatMap((name) => parseSnapshotName(name) ?? [])
     .sort((a, b) => byEpoch(a, b) || byPoint(a, b));
   const snapshotsByChain = Map.groupBy(snapshots, ({ chain }) => chain);
   const segmentsByChain = Map.groupBy(segments, ({ chain }) => chain);

@@ -78,9 +78,7 @@ async function unusedChunks(
   archive: Archive,
   kept: readonly SnapshotName[],
 ): Promise<string[]> {
-  const stored = new Set(
-    (await archive.storage.list(CHUNKS)).map(({ name }) => name),
-  );
+  const stored = new Set(await archive.storage.list(CHUNKS));
   const needed = new Set<string>();
   const shards = new Set<string>();
   const headers = readAhead(

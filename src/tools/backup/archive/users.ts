@@ -6,9 +6,8 @@ import type { StoredName } from "./stored_names.ts";
 
 /** The moments of all versions, oldest first. */
 export async function userVersions({ storage }: Archive): Promise<Moment[]> {
-  return (await storage.list(USERS)).flatMap(({ name }) =>
-    parseUsersName(name) ?? []
-  ).sort(byMoment);
+  const names = await storage.list(USERS);
+  return names.flatMap((name) => parseUsersName(name) ?? []).sort(byMoment);
 }
 
 /** The lines of `ACL LIST` at a moment; undefined if they were not backed up then. */

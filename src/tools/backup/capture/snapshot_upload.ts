@@ -73,8 +73,7 @@ export class SnapshotUpload {
     const { shiftMs, position: before } = this.#chain;
     using node = new SourceNode(this.#master, this.#parts.connect);
     const { engine, databases } = await node.status();
-    const chunks = isFull ? [] : await archive.storage.list(CHUNKS);
-    this.#known = new Set(chunks.map(({ name }) => name));
+    this.#known = new Set(isFull ? [] : await archive.storage.list(CHUNKS));
     const { position, files } = engine === "lsm"
       ? await this.#takeTables(node)
       : await this.#takeRdb(node);

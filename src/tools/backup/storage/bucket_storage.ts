@@ -6,7 +6,7 @@ import { duration } from "../../common/words.ts";
 import { Interrupted, Refusal, StorageError } from "../errors.ts";
 import { type BackupParts, checkInterrupt, warn } from "../parts.ts";
 import { Lease, LOCKS, RENEWAL_MS } from "./lease.ts";
-import type { Bucket, Lock, Storage, StoredObject } from "./storage.ts";
+import type { Bucket, Lock, Storage } from "./storage.ts";
 
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 5000;
@@ -108,10 +108,10 @@ export class BucketStorage implements Storage {
     return this.#retried(resume, progress);
   }
 
-  async list(folder: string): Promise<StoredObject[]> {
+  async list(folder: string): Promise<string[]> {
     const { resume, progress } = this.#bucket.list(folder);
     const objects = await this.#retried(resume, progress);
-    return objects.filter(({ name }) => !name.startsWith(LOCKS));
+    return objects.filter((name) => !name.startsWith(LOCKS));
   }
 
   remove(name: string): Promise<void> {

@@ -9,12 +9,7 @@ import {
 } from "../../../base/replace_file.ts";
 import { sleep } from "../../../base/sleep.ts";
 import { Refusal, StorageError } from "../errors.ts";
-import {
-  type Lock,
-  lockedText,
-  type Storage,
-  type StoredObject,
-} from "./storage.ts";
+import { type Lock, lockedText, type Storage } from "./storage.ts";
 
 const LOCK_FILE = "lock";
 const TEMPORARY_FOLDER = "incomplete";
@@ -81,11 +76,11 @@ export class DirectoryStorage implements Storage {
     });
   }
 
-  list(folder: string): Promise<StoredObject[]> {
+  list(folder: string): Promise<string[]> {
     return this.#guarded(() => [...this.#walk(folder)]);
   }
 
-  *#walk(folder: string): Generator<StoredObject> {
+  *#walk(folder: string): Generator<string> {
     const files = this.#files;
     const path = `${this.location}/${folder}`;
     if (files.stat(path) === null) return;
@@ -94,7 +89,7 @@ export class DirectoryStorage implements Storage {
       if ([LOCK_FILE, TEMPORARY_FOLDER, "lost+found"].includes(name)) continue;
       // A file that has just been replaced is listed, because its successor is not.
       if (files.stat(path + entry)?.isDirectory) yield* this.#walk(`${name}/`);
-      else yield { name };
+      else yield name;
     }
   }
 
@@ -120,7 +115,7 @@ export class DirectoryStorage implements Storage {
         file.close();
         throw new Refusal(lockedText(this.location));
       }
-      for (const { name } of await this.list(`${TEMPORARY_FOLDER}/`)) {
+      for (const name of await this.list(`${TEMPORARY_FOLDER}/`)) {
         await this.remove(name);
       }
       return {

@@ -161,7 +161,7 @@ export class Lease {
   }
 
   async #list(): Promise<{ own: string[]; others: string[] }> {
-    const names = (await this.#objects.list(LOCKS)).map(({ name }) => name);
+    const names = await this.#objects.list(LOCKS);
     return {
       own: names.filter((name) => name.startsWith(this.#prefix)),
       others: names.filter((name) => !name.startsWith(this.#prefix)),

@@ -13,7 +13,7 @@ import { createHash } from "node:crypto";
 import { concatenated } from "../../../base/byte_string.ts";
 import { within } from "../../../base/sleep.ts";
 import { clientOf } from "./s3_client.ts";
-import type { Bucket, Resumable, S3Settings, StoredObject } from "./storage.ts";
+import type { Bucket, Resumable, S3Settings } from "./storage.ts";
 
 /** A request is abandoned after this long. Objects have at most about 8 MiB. */
 const REQUEST_MS_MAX = 60_000;
@@ -153,11 +153,11 @@ class S3Bucket implements Bucket {
     });
   }
 
-  list(folder: string): Resumable<StoredObject[]> {
+  list(folder: string): Resumable<string[]> {
     const { bucket, prefix } = this.#settings;
-    const objects: StoredObject[] = [];
+    const objects: string[] = [];
     let token: string | undefined;
-    const resume = async (): Promise<StoredObject[]> => {
+    const resume = async (): Promise<string[]> => {
       do {
         const command = new ListObjectsV2Command({
           Bucket: bucket,
@@ -168,8 +168,7 @@ class S3Bucket implements Bucket {
           this.#client.send(command, options)
         );
         for (const { Key } of page.Contents ?? []) {
-          if (Key!.endsWith("/")) continue;
-          objects.push({ name: Key!.slice(prefix.length) });
+          if (!Key!.endsWith("/")) objects.push(Key!.slice(prefix.length));
         }
         token = page.IsTruncated ? page.NextContinuationToken : undefined;
       } while (token !== undefined);

@@ -4,12 +4,6 @@
 export const IDLE_MS_MAX = 60_000;
 export const REGION_DEFAULT = "us-east-1";
 
-/** An object in a listing. */
-export interface StoredObject {
-  /** Its path from the root of the archive, with slashes. */
-  readonly name: string;
-}
-
 /** The right of one process to write to an archive. */
 export interface Lock {
   /** Rejects with `Refusal` if another process has taken the lock. */
@@ -27,8 +21,8 @@ export interface Storage {
   put(name: string, bytes: Uint8Array<ArrayBuffer>): Promise<void>;
   /** Undefined if there is no such object. */
   get(name: string): Promise<Uint8Array | undefined>;
-  /** The objects below a folder, whose name is empty or ends with a slash. */
-  list(folder: string): Promise<StoredObject[]>;
+  /** The paths, from the root of the archive, of the objects below a folder that is empty or ends with a slash. */
+  list(folder: string): Promise<string[]>;
   /** Succeeds if there is no such object. */
   remove(name: string): Promise<void>;
   /** Rejects with `Refusal` if another process has the lock. `id` names this process. */
@@ -70,7 +64,7 @@ export interface Resumable<Result> {
 /** The requests to a bucket. */
 export interface Bucket extends Pick<Storage, "put" | "remove"> {
   get(name: string): Resumable<Uint8Array | undefined>;
-  list(folder: string): Resumable<StoredObject[]>;
+  list(folder: string): Resumable<string[]>;
   /** Whether a request that has failed with this error may succeed later. */
   isTransient(error: Error): boolean;
 }

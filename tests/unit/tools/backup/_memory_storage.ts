@@ -21,8 +21,7 @@ export class MemoryStorage {
   lock = () => Promise.resolve(LOCK);
   list = (folder: string) =>
     Promise.resolve(
-      [...this.objects.keys()].filter((name) => name.startsWith(folder))
-        .map((name) => ({ name })),
+      [...this.objects.keys()].filter((name) => name.startsWith(folder)),
     );
   remove = (name: string) =>
     this.removalsLeft-- > 0

@@ -267,7 +267,7 @@ Deno.test("the latest backup is not replaced by an older one in silence when a p
     await writeChain(archive, "server", [0, 200], [50]);
     await writeChain(archive, "server", [400, 600], [450]);
     for (
-      const { name } of await storage.list(`chains/server/400-0/${folder}`)
+      const name of await storage.list(`chains/server/400-0/${folder}`)
     ) {
       await storage.remove(name);
     }

@@ -178,7 +178,7 @@ Deno.test("logs that do not overlap in real time are refused, though their clock
   [early.aheadMs, late.aheadMs, other.aheadMs] = [5000, -5000, 0];
   late.awayUntilMs = START_MS + 10_000;
   await history.run(archive);
-  for (const { name } of await archive.storage.list("chains/a/")) {
+  for (const name of await archive.storage.list("chains/a/")) {
     const [, firstMs] = /\/(\d+)-[^/]*$/.exec(name)!;
     if (Number(firstMs) > START_MS + 11_000) await archive.storage.remove(name);
   }
