@@ -17,11 +17,12 @@ import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
 import type { Handler } from "../../../framework/spec.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
-import { FOR_REPLICAS, TYPE_STREAM } from "../../../core/mod.ts";
+import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
 import { almighty } from "../../../persistence/node/apply.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
+import { isStream } from "../../../types/stream/tag.ts";
 import { HAS_WAITER, Refusal, Retry, TOO_LARGE } from "../errors.ts";
 import type { Author, Command, Result, Wait } from "../messages.ts";
 import {
@@ -314,7 +315,7 @@ export class Trials {
       if (!entry) continue;
       const reads = flags.includes("access") || flags.includes("RO");
       // Woken clients leave a stream's entries where they are.
-      const meets = core.x.entryType(entry) === TYPE_STREAM
+      const meets = isStream(core.x, entry)
         ? reads && (flagBits & FLAG_BITS.write) !== 0
         : reads || flags.includes("delete");
       if (meets || flags.includes("RM") || flags.includes("OW")) {
