@@ -203,15 +203,7 @@ export function mayUseAllKeys(
   request: AclRequest,
   permissions: number,
 ): boolean {
-  const keysOf = memoized(() => request.keys());
-  return user.selectors.some((selector) =>
-    denialBy(selector, request, keysOf) === undefined &&
-    (selector.isAllKeys ||
-      selector.keyPatterns.some((pattern) =>
-        pattern.text === "*" &&
-        (pattern.permissions & permissions) === permissions
-      ))
-  );
+  return usableKeys(user, request, permissions).patterns.includes("*");
 }
 
 /** Tests a key. It passes those that match one of its patterns. */

@@ -34,7 +34,7 @@ export interface AclLogEntry extends AclEvent {
 /** The entries of `ACL LOG`. The newest comes first. */
 export class AclLog {
   readonly #maxLength: () => number;
-  #entries: AclLogEntry[] = [];
+  entries: AclLogEntry[] = [];
   #nextId = 0;
 
   /** @param maxLength `acllog-max-len`, as it is now */
@@ -42,32 +42,24 @@ export class AclLog {
     this.#maxLength = maxLength;
   }
 
-  get entries(): readonly AclLogEntry[] {
-    return this.#entries;
-  }
-
   clear(): void {
-    this.#entries = [];
+    this.entries = [];
   }
 
   /** Adds an event to the entry of one like it, or makes a new entry. */
   add(event: AclEvent): void {
-    const index = this.#entries.slice(0, LIKENESS_SEARCH_MAX)
+    const index = this.entries.slice(0, LIKENESS_SEARCH_MAX)
       .findIndex((entry) => isAlike(entry, event));
-    if (index >= 0) {
-      const [{ id, count, createdMs }] = this.#entries.splice(index, 1);
-      this.#entries.unshift({ ...event, id, count: count + 1, createdMs });
-      return;
-    }
-    const createdMs = event.nowMs;
-    this.#entries.unshift({
+    const [like] = index < 0 ? [] : this.entries.splice(index, 1);
+    this.entries.unshift({
       ...event,
-      id: this.#nextId++,
-      count: 1,
-      createdMs,
+      id: like?.id ?? this.#nextId++,
+      count: (like?.count ?? 0) + 1,
+      createdMs: like?.createdMs ?? event.nowMs,
     });
+    if (like !== undefined) return;
     const max = this.#maxLength();
-    if (this.#entries.length > max) this.#entries.length = max;
+    if (this.entries.length > max) this.entries.length = max;
   }
 }
 

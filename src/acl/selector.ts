@@ -81,26 +81,20 @@ export class Selector {
     switch (word) {
       case "allkeys":
       case "~*":
-        this.#resetKeys(true);
-        return undefined;
+        return this.#resetKeys(true);
       case "resetkeys":
-        this.#resetKeys(false);
-        return undefined;
+        return this.#resetKeys(false);
       case "allchannels":
       case "&*":
-        this.#resetChannels(true);
-        return undefined;
+        return this.#resetChannels(true);
       case "resetchannels":
-        this.#resetChannels(false);
-        return undefined;
+        return this.#resetChannels(false);
       case "allcommands":
       case "+@all":
-        this.allowEverything(true);
-        return undefined;
+        return this.#allowEverything(true);
       case "nocommands":
       case "-@all":
-        this.allowEverything(false);
-        return undefined;
+        return this.#allowEverything(false);
       case "alldbs":
         this.databases = undefined;
         return undefined;
@@ -125,12 +119,12 @@ export class Selector {
 
   // ------------------------------------------------------ keys and channels
 
-  #resetKeys(isAll: boolean): void {
+  #resetKeys(isAll: boolean): undefined {
     this.isAllKeys = isAll;
     this.keyPatterns = [];
   }
 
-  #resetChannels(isAll: boolean): void {
+  #resetChannels(isAll: boolean): undefined {
     this.isAllChannels = isAll;
     this.channelPatterns = [];
   }
@@ -191,7 +185,7 @@ export class Selector {
   // --------------------------------------------------------------- commands
 
   /** `+@all` and `-@all`. */
-  allowEverything(isAllowed: boolean): void {
+  #allowEverything(isAllowed: boolean): undefined {
     this.allowed.fill(isAllowed ? 1 : 0);
     this.isAllCommands = isAllowed;
     this.startsFromAll = isAllowed;
@@ -217,13 +211,6 @@ export class Selector {
     }
   }
 
-  /** Allows or forbids every command of a category. */
-  changeCategory(bit: number, isAllowed: boolean): void {
-    for (const command of this.catalogue.commands) {
-      if ((command.aclBits & bit) !== 0) this.change(command, isAllowed);
-    }
-  }
-
   #setAllowed(id: number, isAllowed: boolean): void {
     this.allowed[id] = isAllowed ? 1 : 0;
     if (!isAllowed) this.isAllCommands = false;
@@ -243,7 +230,9 @@ export class Selector {
     if (rule[1] === "@") {
       const bit = this.catalogue.categoryBit(rule.slice(2));
       if (bit === 0) return "unknown";
-      this.changeCategory(bit, isAllowed);
+      for (const command of this.catalogue.commands) {
+        if ((command.aclBits & bit) !== 0) this.change(command, isAllowed);
+      }
       this.#keepRule(lowerCase(rule.slice(1)), isAllowed);
       return undefined;
     }
@@ -252,6 +241,10 @@ export class Selector {
     if (isAllowed && bar >= 0) {
       return this.#allowPart(name, name.slice(0, bar), name.slice(bar + 1));
     }
+    return this.#changeNamed(name, isAllowed);
+  }
+
+  #changeNamed(name: string, isAllowed: boolean): RuleProblem | undefined {
     const command = this.catalogue.find(name);
     if (command === undefined) return "unknown";
     this.change(command, isAllowed);
@@ -269,18 +262,11 @@ export class Selector {
     if (command === undefined) return "unknown";
     if (command.parent !== undefined) return "argumentOfSubcommand";
     if (part === "") return "syntax";
-    if (command.subcommands.length > 0) {
-      const sub = this.catalogue.find(name);
-      if (sub === undefined) return "unknown";
-      this.change(sub, true);
-      this.#keepRule(sub.fullName, true);
-      return undefined;
-    }
+    if (command.subcommands.length > 0) return this.#changeNamed(name, true);
     // What follows a space would be read back as another rule.
     if (hasSpace(part)) return "syntax";
-    const known = this.firstArguments.get(command.id) ?? [];
+    const known = this.firstArguments.getOrInsert(command.id, []);
     if (!known.some((one) => equalsIgnoringCase(one, part))) known.push(part);
-    this.firstArguments.set(command.id, known);
     this.#keepRule(lowerCase(name), true);
     return undefined;
   }

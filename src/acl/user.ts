@@ -137,17 +137,14 @@ export class User {
         this.skipsSanitizing = false;
         return undefined;
       case "nopass":
-        this.#resetPasswords(true);
-        return undefined;
+        return this.#resetPasswords(true);
       case "resetpass":
-        this.#resetPasswords(false);
-        return undefined;
+        return this.#resetPasswords(false);
       case "clearselectors":
         this.selectors.length = 1;
         return undefined;
       case "reset":
-        this.#reset();
-        return undefined;
+        return this.#reset();
     }
     switch (rule[0]) {
       case undefined:
@@ -166,7 +163,7 @@ export class User {
     return this.selectors[0].apply(rule);
   }
 
-  #reset(): void {
+  #reset(): undefined {
     this.#resetPasswords(false);
     this.isEnabled = false;
     this.skipsSanitizing = false;
@@ -176,7 +173,7 @@ export class User {
 
   // -------------------------------------------------------------- passwords
 
-  #resetPasswords(isPasswordFree: boolean): void {
+  #resetPasswords(isPasswordFree: boolean): undefined {
     this.isPasswordFree = isPasswordFree;
     this.passwords = [];
   }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
+import { infoFields } from "../../src/admin/commands/info.ts";
 import { addOwnMetrics } from "../../src/admin/prometheus/own_metrics.ts";
 import { MetricsText } from "../../src/monitoring/metrics_text.ts";
 import type { SeededRandom } from "../_support/mod.ts";
@@ -279,7 +280,7 @@ checkedWorld(
     const saved = await field(node, "aikv_compression_saved_bytes");
     assert(saved > LIMIT_BYTES);
     const text = new MetricsText();
-    addOwnMetrics(text, node.server!);
+    addOwnMetrics(text, node.server!, infoFields(node.server!, ["memory"]));
     assert(String(text).includes(`\naikv_compression_saved_bytes ${saved}\n`));
     assert.match(await node.call("MEMORY", "DOCTOR"), /Compression saves/);
     await node.call("FLUSHALL", "SYNC");

@@ -85,10 +85,9 @@ function logOrReply(call: Call, index: number): CommandLog | undefined {
   if (call.argIs(index, "slow")) return slow;
   if (call.argIs(index, "large-request")) return largeRequests;
   if (call.argIs(index, "large-reply")) return largeReplies;
-  call.reply.error(
+  return call.refuse(
     "ERR type should be one of the following: slow, large-request, large-reply",
   );
-  return undefined;
 }
 
 function getHandler(call: Call): void {

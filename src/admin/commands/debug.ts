@@ -58,6 +58,21 @@ function tool(
   return { argcMin, argcMax, run };
 }
 
+/** A subcommand that takes a switch: C's `atoi` of its argument is not 0. */
+function toggle(set: (call: Call, isOn: boolean) => void): Tool {
+  return tool(3, 3, (call) => {
+    const [digits] = /^[ \t-\r]*[+-]?\d+/.exec(call.argText(2)) ?? ["0"];
+    set(call, Number(digits) !== 0);
+    call.reply.ok();
+  });
+}
+
+function setting(
+  name: Exclude<keyof Call["services"]["debug"], "advanceTime">,
+): Tool {
+  return toggle(({ services }, isOn) => services.debug[name] = isOn);
+}
+
 const TOOLS: Readonly<Record<string, Tool>> = {
   help: tool(2, 2, (call) => replyHelp(call, HELP)),
   "advance-clock": tool(3, 3, debugAdvanceClock),
@@ -75,10 +90,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     else call.reply.error(problem);
   }),
   "crash-and-recover": tool(2, Infinity, debugRestart),
-  "dict-resizing": tool(3, 3, (call) => {
-    call.services.debug.dictResizing = flagAt(call, 2);
-    call.reply.ok();
-  }),
+  "dict-resizing": setting("dictResizing"),
   digest: tool(2, 2, debugDigest),
   "digest-value": tool(2, Infinity, debugDigestValue),
   // Tests of Redis's clusters put an end to it before they begin.
@@ -91,7 +103,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     call.x.replyError(call.argPtr(2), call.argLength(2));
   }),
   "fail-snapshot": tool(2, 2, (call) => {
-    call.services.get(Storage).snapshots.failInBackground();
+    call.services.get(Storage).snapshots.writer.failLast();
     call.reply.ok();
   }),
   htstats: tool(3, 4, debugHtstats),
@@ -112,38 +124,24 @@ const TOOLS: Readonly<Record<string, Tool>> = {
     throw new OutOfMemory();
   }),
   panic: tool(2, Infinity, (call) => crash(call, "DEBUG PANIC")),
-  "pause-cron": tool(3, 3, (call) => {
-    call.services.debug.cronPaused = flagAt(call, 2);
-    call.reply.ok();
-  }),
+  "pause-cron": setting("cronPaused"),
   populate: tool(3, 5, debugPopulate),
   protocol: tool(3, 3, debugProtocol),
   "quicklist-packed-threshold": tool(3, 3, debugQuicklistPackedThreshold),
   reload: tool(2, Infinity, debugReload),
   replybuffer: tool(4, 4, debugReplybuffer),
   replicate: tool(3, Infinity, (call) => {
-    call.services.get(Replication).replicateArguments(call, 2);
+    const { effects } = call.services;
+    effects.forReplicas(() => effects.emit(call.client.db, call.effectArgs(2)));
     call.reply.ok();
   }),
   restart: tool(2, Infinity, debugRestart),
   sdslen: tool(3, 3, debugSdslen),
   segfault: tool(2, Infinity, (call) => crash(call, "DEBUG SEGFAULT")),
-  "set-active-expire": tool(3, 3, (call) => {
-    call.services.debug.activeExpire = flagAt(call, 2);
-    call.reply.ok();
-  }),
-  "set-allow-access-expired": tool(3, 3, (call) => {
-    call.x.showExpired(flagAt(call, 2));
-    call.reply.ok();
-  }),
-  "set-disable-deny-scripts": tool(3, 3, (call) => {
-    call.services.debug.denyScriptsDisabled = flagAt(call, 2);
-    call.reply.ok();
-  }),
-  "set-skip-checksum-validation": tool(3, 3, (call) => {
-    call.services.debug.skipsChecksums = flagAt(call, 2);
-    call.reply.ok();
-  }),
+  "set-active-expire": setting("activeExpire"),
+  "set-allow-access-expired": toggle(({ x }, isOn) => x.showExpired(isOn)),
+  "set-disable-deny-scripts": setting("denyScriptsDisabled"),
+  "set-skip-checksum-validation": setting("skipsChecksums"),
   sleep: tool(3, 3, debugSleep),
   "stringmatch-test": tool(2, 2, debugStringmatchTest),
 };
@@ -214,12 +212,6 @@ function debugHandler(call: Call): void {
     call.argc > found.argcMax
   ) return replyUnknownSubcommand(call);
   found.run(call);
-}
-
-/** A switch: C's `atoi` of an argument is not 0. */
-function flagAt(call: Call, index: number): boolean {
-  const [digits] = /^[ \t-\r]*[+-]?\d+/.exec(call.argText(index)) ?? ["0"];
-  return Number(digits) !== 0;
 }
 
 function debugAdvanceClock(call: Call): void {

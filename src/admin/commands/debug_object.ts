@@ -193,14 +193,17 @@ function tableStats(call: Call, db: number): string {
 const POPULATED_KEY_BYTES_MAX = 127;
 /** Room for `value:` and any number. */
 const POPULATED_TEXT_BYTES_MAX = 32;
+const NOT_POSITIVE = "ERR value is out of range, must be positive";
 
 /** DEBUG POPULATE count [prefix] [size]: not propagated. */
 export function debugPopulate(call: Call): void {
   const { x, keyspace } = call;
-  const count = needPositive(call, 2);
+  const count = call.needIntegerIn(2, 0, Infinity, NOT_POSITIVE);
   if (count === undefined) return;
   const prefix = call.argc > 3 ? call.argPrinted(3) : "key";
-  const size = call.argc > 4 ? needPositive(call, 4) : 0;
+  const size = call.argc > 4
+    ? call.needIntegerIn(4, 0, Infinity, NOT_POSITIVE)
+    : 0;
   if (size === undefined) return;
   const room = POPULATED_KEY_BYTES_MAX +
     Math.max(size, POPULATED_TEXT_BYTES_MAX);
@@ -246,14 +249,4 @@ function populateOne(
   }
   const length = size === 0 ? value.length : size;
   keyspace.need(x.stringSet(db, block, key.length, valueStart, length, 0));
-}
-
-/** As Redis's getPositiveLongFromObjectOrReply. */
-function needPositive(call: Call, index: number): number | undefined {
-  return call.needIntegerIn(
-    index,
-    0,
-    Infinity,
-    "ERR value is out of range, must be positive",
-  );
 }

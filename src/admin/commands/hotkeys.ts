@@ -4,6 +4,7 @@
  * without one GET tells what `hotkeys-top-k` asks for, as in Valkey 9.2.
  */
 
+import { ClientError, withClientErrors } from "../../base/client_error.ts";
 import { rangesOf, SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type {
   HotKeyOptions,
@@ -75,7 +76,7 @@ const hotkeysStart: CommandSpec = {
       optional: true,
     }),
   ],
-  handler: startHandler,
+  handler: withClientErrors(startHandler),
 };
 
 const hotkeysStop: CommandSpec = {
@@ -116,127 +117,93 @@ const DURATION_SECONDS_MAX = 1_000_000;
 
 // ------------------------------------------------------------------- options
 
-/** A whole number within limits, or what is wrong. */
+function refuse(problem: string): never {
+  throw new ClientError(`ERR ${problem}`);
+}
+
+/** A whole number within limits. */
 function numberAt(
   call: Call,
   index: number,
   [min, max]: readonly [number, number],
   problem: string,
-): number | string {
+): number {
   const value = call.argInteger(index);
-  return value === undefined || value < min || value > max
-    ? problem
-    : Number(value);
+  if (value === undefined || value < min || value > max) refuse(problem);
+  return Number(value);
 }
 
-interface Metrics {
-  readonly hasCpu: boolean;
-  readonly hasNet: boolean;
-  /** The argument behind them. */
-  readonly next: number;
-}
-
-/** `METRICS count [CPU] [NET]`; words that are no metrics are those of later versions. */
-function metricsOf(call: Call): Metrics | string {
-  if (call.argc < 4 || !call.argIs(2, "metrics")) {
-    return "METRICS parameter is required";
+/** The metrics in the arguments before `end`; words that are no metrics are those of later versions. */
+function metricsOf(call: Call, end: number): ReadonlySet<string> {
+  if (end > call.argc) {
+    refuse("METRICS count does not match number of metric types provided");
   }
-  const count = numberAt(
-    call,
-    3,
-    [1, 2],
-    "METRICS count must be > 0 and <= 2",
-  );
-  if (typeof count === "string") return count;
-  const next = 4 + count;
-  if (next > call.argc) {
-    return "METRICS count does not match number of metric types provided";
-  }
-  let hasCpu = false;
-  let hasNet = false;
-  for (let i = 4; i < next; i++) {
-    if (call.argIs(i, "cpu")) {
-      if (hasCpu) return "METRICS CPU defined more than once!";
-      hasCpu = true;
-    } else if (call.argIs(i, "net")) {
-      if (hasNet) return "METRICS NET defined more than once!";
-      hasNet = true;
+  const metrics = new Set<string>();
+  for (let i = 4; i < end; i++) {
+    const word = call.argWord(i);
+    if (metrics.has(word)) {
+      refuse(`METRICS ${word.toUpperCase()} defined more than once!`);
     }
+    if (word === "cpu" || word === "net") metrics.add(word);
   }
-  return hasCpu || hasNet
-    ? { hasCpu, hasNet, next }
-    : "METRICS no valid metrics passed. Supported: CPU|NET";
+  if (metrics.size > 0) return metrics;
+  refuse("METRICS no valid metrics passed. Supported: CPU|NET");
 }
 
 /** The slots from an argument on, their number first. */
-function slotsAt(call: Call, index: number): ReadonlySet<number> | string {
+function slotsAt(call: Call, index: number): ReadonlySet<number> {
   const { cluster } = call.services;
   if (cluster === undefined) {
-    return "SLOTS parameter cannot be used in non-cluster mode";
+    refuse("SLOTS parameter cannot be used in non-cluster mode");
   }
-  const count = numberAt(
-    call,
-    index,
-    [1, SLOT_COUNT],
-    "SLOTS count must be between 1 and 16384",
-  );
-  if (typeof count === "string") return count;
-  if (index + count >= call.argc) return "not enough slot numbers provided";
+  const badCount = "SLOTS count must be between 1 and 16384";
+  const count = numberAt(call, index, [1, SLOT_COUNT], badCount);
+  if (index + count >= call.argc) refuse("not enough slot numbers provided");
   const slots = new Set<number>();
   for (let i = index + 1; i <= index + count; i++) {
-    const slot = numberAt(
-      call,
-      i,
-      [0, SLOT_COUNT - 1],
-      "Invalid or out of range slot",
-    );
-    if (typeof slot === "string") return slot;
-    if (slots.has(slot)) return "duplicate slot number";
+    const badSlot = "Invalid or out of range slot";
+    const slot = numberAt(call, i, [0, SLOT_COUNT - 1], badSlot);
+    if (slots.has(slot)) refuse("duplicate slot number");
     const isServed = cluster.ownSlots.some(({ first, last }) =>
       first <= slot && slot <= last
     );
-    if (!isServed) {
-      return `slot ${slot} not handled by this node`;
-    }
+    if (!isServed) refuse(`slot ${slot} not handled by this node`);
     slots.add(slot);
   }
   return slots;
 }
 
-function optionsOf(call: Call): HotKeyOptions | string {
-  const metrics = metricsOf(call);
-  if (typeof metrics === "string") return metrics;
-  const { hasCpu, hasNet } = metrics;
-  const numbers = { count: COUNT_DEFAULT, seconds: 0, ratio: 1 };
-  let slots: ReadonlySet<number> | undefined = undefined;
-  for (let i = metrics.next; i < call.argc; i += 2) {
-    if (i + 1 >= call.argc) return "syntax error";
-    let name: keyof typeof numbers;
-    let value: number | string;
-    if (call.argIs(i, "count")) {
-      name = "count";
-      const problem = `COUNT must be between 1 and ${COUNT_MAX}`;
-      value = numberAt(call, i + 1, [1, COUNT_MAX], problem);
-    } else if (call.argIs(i, "duration")) {
-      name = "seconds";
-      const problem = `DURATION must be between 1 and ${DURATION_SECONDS_MAX}`;
-      value = numberAt(call, i + 1, [0, DURATION_SECONDS_MAX], problem);
-    } else if (call.argIs(i, "sample")) {
-      name = "ratio";
-      const problem = "SAMPLE ratio must be positive";
-      value = numberAt(call, i + 1, [1, 2 ** 31 - 1], problem);
-    } else if (call.argIs(i, "slots")) {
-      if (slots !== undefined) return "SLOTS parameter already specified";
-      const given = slotsAt(call, i + 1);
-      if (typeof given === "string") return given;
-      slots = given;
-      i += given.size;
-      continue;
-    } else return "syntax error";
-    if (typeof value === "string") return value;
-    numbers[name] = value;
+/** `METRICS count [CPU] [NET]`, and the options behind that. */
+function optionsOf(call: Call): HotKeyOptions {
+  if (call.argc < 4 || !call.argIs(2, "metrics")) {
+    refuse("METRICS parameter is required");
   }
-  const { count, seconds, ratio } = numbers;
+  const badCount = "METRICS count must be > 0 and <= 2";
+  const metricsEnd = 4 + numberAt(call, 3, [1, 2], badCount);
+  const metrics = metricsOf(call, metricsEnd);
+  let count = COUNT_DEFAULT;
+  let seconds = 0;
+  let ratio = 1;
+  let slots: ReadonlySet<number> | undefined = undefined;
+  for (let i = metricsEnd; i < call.argc; i += 2) {
+    if (i + 1 >= call.argc) refuse("syntax error");
+    if (call.argIs(i, "count")) {
+      const problem = `COUNT must be between 1 and ${COUNT_MAX}`;
+      count = numberAt(call, i + 1, [1, COUNT_MAX], problem);
+    } else if (call.argIs(i, "duration")) {
+      const problem = `DURATION must be between 1 and ${DURATION_SECONDS_MAX}`;
+      seconds = numberAt(call, i + 1, [0, DURATION_SECONDS_MAX], problem);
+    } else if (call.argIs(i, "sample")) {
+      const problem = "SAMPLE ratio must be positive";
+      ratio = numberAt(call, i + 1, [1, 2 ** 31 - 1], problem);
+    } else if (call.argIs(i, "slots")) {
+      if (slots !== undefined) refuse("SLOTS parameter already specified");
+      slots = slotsAt(call, i + 1);
+      i += slots.size;
+    } else refuse("syntax error");
+  }
+  const hasCpu = metrics.has("cpu");
+  const hasNet = metrics.has("net");
   return { hasCpu, hasNet, count, durationMs: seconds * 1000, ratio, slots };
 }
 
@@ -247,9 +214,7 @@ function startHandler(call: Call): void {
   if (hotKeys.session?.isActive) {
     return call.reply.error("ERR hotkey tracking session already in progress");
   }
-  const options = optionsOf(call);
-  if (typeof options === "string") return call.reply.error(`ERR ${options}`);
-  hotKeys.start(options);
+  hotKeys.start(optionsOf(call));
   call.reply.ok();
 }
 
@@ -295,9 +260,6 @@ function replyWindow({ reply, services }: Call): void {
   }
 }
 
-/** Whole numbers by their names in the reply. */
-type Figures = readonly (readonly [name: string, value: number])[];
-
 /** As in Redis. */
 function replySession(
   { reply, services }: Call,
@@ -306,33 +268,27 @@ function replySession(
 ): void {
   const { options: { ratio, slots, hasCpu, hasNet, count } } = session;
   const totals = session.totals(now);
-  const ofSlots = (suffix: string, prefix: string, sum: number): Figures => [
-    ...(slots !== undefined && ratio > 1
-      ? [[`${prefix}sampled-commands-selected-slots${suffix}`, sum] as const]
-      : []),
-    ...(slots !== undefined
-      ? [
-        [`${prefix}all-commands-selected-slots${suffix}`, sum * ratio] as const,
-      ]
-      : []),
-  ];
-  const figures: Figures = [
-    ...ofSlots("-us", "", session.microseconds),
-    ["all-commands-all-slots-us", totals.microseconds],
-    ...ofSlots("", "net-bytes-", session.netBytes),
-    ["net-bytes-all-commands-all-slots", totals.netBytes],
-    ["collection-start-time-unix-ms", session.startMs],
-    ["collection-duration-ms", totals.nowMs],
-    ...(hasCpu
-      ? [
-        ["total-cpu-time-user-ms", totals.userSeconds * 1000],
-        ["total-cpu-time-sys-ms", totals.systemSeconds * 1000],
-      ] as const
-      : []),
-    ...(hasNet ? [["total-net-bytes", session.netBytes * ratio]] as const : []),
-  ];
+  const figures = new Map<string, number>();
+  const addOfSlots = (prefix: string, suffix: string, sum: number): void => {
+    if (slots === undefined) return;
+    if (ratio > 1) {
+      figures.set(`${prefix}sampled-commands-selected-slots${suffix}`, sum);
+    }
+    figures.set(`${prefix}all-commands-selected-slots${suffix}`, sum * ratio);
+  };
+  addOfSlots("", "-us", session.microseconds);
+  figures.set("all-commands-all-slots-us", totals.microseconds);
+  addOfSlots("net-bytes-", "", session.netBytes);
+  figures.set("net-bytes-all-commands-all-slots", totals.netBytes);
+  figures.set("collection-start-time-unix-ms", session.startMs);
+  figures.set("collection-duration-ms", totals.nowMs);
+  if (hasCpu) {
+    figures.set("total-cpu-time-user-ms", totals.userSeconds * 1000);
+    figures.set("total-cpu-time-sys-ms", totals.systemSeconds * 1000);
+  }
+  if (hasNet) figures.set("total-net-bytes", session.netBytes * ratio);
   reply.array(1);
-  reply.map(3 + figures.length + Number(hasCpu) + Number(hasNet));
+  reply.map(3 + figures.size + Number(hasCpu) + Number(hasNet));
   reply.text("tracking-active");
   reply.integer(session.isActive ? 1 : 0);
   reply.text("sample-ratio");

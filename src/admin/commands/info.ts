@@ -156,11 +156,20 @@ function writeJson(out: InfoOutput, { json }: Services): void {
   out.field("json_documents", json.count);
 }
 
-/** The fields of some sections, named in lower case; all values are byte strings. */
+/** Values by the names of their fields; all are byte strings. */
+export type InfoFields = ReadonlyMap<string, string>;
+
+/** The sections that metrics are taken from. */
+export const METRIC_SECTIONS: readonly string[] = [
+  ...["server", "clients", "memory", "persistence", "stats", "replication"],
+  ...["cpu", "keyspace"],
+];
+
+/** The fields of some sections, named in lower case. */
 export function infoFields(
   services: Services,
   names: readonly string[],
-): Map<string, string> {
+): InfoFields {
   services.figures.settle();
   const fields = new Map<string, string>();
   const out: InfoOutput = {

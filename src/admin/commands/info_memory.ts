@@ -24,14 +24,8 @@ export function writeMemory(
   db?: number,
 ): void {
   const memory = memoryOverhead(services);
-  const { stats, clock } = services;
-  stats.noteMemoryPeak(memory.peak, clock.nowMs());
-  writeUse(
-    out,
-    memory,
-    services.process.totalSystemMemoryBytes(),
-    stats.memoryPeak.atMs,
-  );
+  const { stats } = services;
+  writeUse(out, memory, services);
   writeScripts(out, services);
   writeLimits(out, services, db);
   writeTiers(out, services);
@@ -39,7 +33,10 @@ export function writeMemory(
   out.field("mem_not_counted_for_evict", memory.uncounted);
   out.field("mem_replication_backlog", memory.backlog);
   out.field("mem_total_replication_buffers", memory.stream);
-  writeFullSync(out, services);
+  // The buffer of a replica during a full sync, under Redis's name and Valkey's.
+  const heldBytes = services.get(Replication).master?.held.bytes ?? 0;
+  out.field("mem_replica_full_sync_buffer", heldBytes);
+  out.field("mem_replicas_repl_buffer", heldBytes);
   out.field("mem_clients_slaves", memory.replicas);
   out.field("mem_clients_normal", memory.clients);
   out.field("mem_clients_normal_shared", 0);
@@ -56,26 +53,20 @@ export function writeMemory(
   out.field("lazyfreed_objects", services.keyspace.stats.lazyFreedKeys);
 }
 
-/** Bytes that a replica buffers during a full sync, under Redis's name and Valkey's. */
-function writeFullSync(out: InfoOutput, services: Services): void {
-  const bytes = services.get(Replication).master?.held.bytes ?? 0;
-  out.field("mem_replica_full_sync_buffer", bytes);
-  out.field("mem_replicas_repl_buffer", bytes);
-}
-
 function writeUse(
   out: InfoOutput,
   memory: MemoryOverhead,
-  systemBytes: number,
-  peakAtMs: number,
+  { clock, process, stats }: Services,
 ): void {
+  stats.noteMemoryPeak(memory.peak, clock.nowMs());
+  const systemBytes = process.totalSystemMemoryBytes();
   out.field("used_memory", memory.used);
   out.field("used_memory_human", humanBytes(memory.used));
   out.field("used_memory_rss", memory.resident);
   out.field("used_memory_rss_human", humanBytes(memory.resident));
   out.field("used_memory_peak", memory.peak);
   out.field("used_memory_peak_human", humanBytes(memory.peak));
-  out.field("used_memory_peak_time", Math.floor(peakAtMs / 1000));
+  out.field("used_memory_peak_time", Math.floor(stats.memoryPeak.atMs / 1000));
   out.field("used_memory_peak_perc", `${hundredths(memory.peakPercent)}%`);
   out.field("used_memory_overhead", memory.overhead);
   out.field("used_memory_startup", memory.startup);

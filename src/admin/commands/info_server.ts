@@ -112,14 +112,9 @@ const PAUSE_REASONS = {
 function writePause(out: InfoOutput, { clock, pause }: Services): void {
   const now = pause.strictest();
   const leftMs = (now?.untilMs ?? 0) - clock.nowMs();
-  out.field(
-    "paused_reason",
-    now === undefined ? "none" : PAUSE_REASONS[now.purpose],
-  );
-  out.field(
-    "paused_actions",
-    now === undefined ? "none" : now.mode === "write" ? "write" : "all",
-  );
+  out.field("paused_reason", now ? PAUSE_REASONS[now.purpose] : "none");
+  const actions = now?.mode === "write" ? "write" : "all";
+  out.field("paused_actions", now ? actions : "none");
   out.field(
     "paused_timeout_milliseconds",
     Number.isFinite(leftMs) ? Math.max(0, leftMs) : 0,

@@ -9,6 +9,7 @@ import {
 } from "../../framework/info_text.ts";
 import { expiredStalePercent } from "../../commands/server/info_keyspace.ts";
 import { Migrations } from "../../migrate/node/migrations.ts";
+import type { Rate } from "../../monitoring/stats/stats.ts";
 import { Replication } from "../../replication/node/replication.ts";
 import {
   DETOUR_CLIENT,
@@ -25,7 +26,7 @@ import {
 /** `# Stats` */
 export function writeStats(out: InfoOutput, services: Services): void {
   const { stats } = services;
-  const hasThreads = services.config.values.ioThreads > 1;
+  const kbps = ({ perSecond }: Rate): string => hundredths(perSecond / 1024);
   out.field("total_connections_received", stats.connectionsReceived);
   out.field("total_commands_processed", stats.commandsProcessed);
   out.field(
@@ -36,21 +37,12 @@ export function writeStats(out: InfoOutput, services: Services): void {
   out.field("total_net_output_bytes", stats.netOutputBytes);
   out.field("total_net_repl_input_bytes", stats.replicationInputBytes);
   out.field("total_net_repl_output_bytes", stats.replicationOutputBytes);
-  out.field(
-    "instantaneous_input_kbps",
-    hundredths(stats.inputRate.perSecond / 1024),
-  );
-  out.field(
-    "instantaneous_output_kbps",
-    hundredths(stats.outputRate.perSecond / 1024),
-  );
-  out.field(
-    "instantaneous_input_repl_kbps",
-    hundredths(stats.replicationInputRate.perSecond / 1024),
-  );
+  out.field("instantaneous_input_kbps", kbps(stats.inputRate));
+  out.field("instantaneous_output_kbps", kbps(stats.outputRate));
+  out.field("instantaneous_input_repl_kbps", kbps(stats.replicationInputRate));
   out.field(
     "instantaneous_output_repl_kbps",
-    hundredths(stats.replicationOutputRate.perSecond / 1024),
+    kbps(stats.replicationOutputRate),
   );
   out.field("rejected_connections", stats.connectionsRejected);
   out.field("sync_full", stats.syncs.full);
@@ -76,14 +68,9 @@ export function writeStats(out: InfoOutput, services: Services): void {
   out.field("total_reads_processed", stats.readsProcessed);
   out.field("total_writes_processed", stats.writesProcessed);
   // Threads read and write for all clients, or there are none.
-  out.field(
-    "io_threaded_reads_processed",
-    hasThreads ? stats.readsProcessed : 0,
-  );
-  out.field(
-    "io_threaded_writes_processed",
-    hasThreads ? stats.writesProcessed : 0,
-  );
+  const threaded = services.config.values.ioThreads > 1 ? stats : undefined;
+  out.field("io_threaded_reads_processed", threaded?.readsProcessed ?? 0);
+  out.field("io_threaded_writes_processed", threaded?.writesProcessed ?? 0);
   out.field(
     "client_query_buffer_limit_disconnections",
     stats.queryLimitDisconnections,

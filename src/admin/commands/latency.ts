@@ -9,84 +9,69 @@ import { commandsInOrder } from "../../framework/info_text.ts";
 import { latencyReport } from "./latency_doctor.ts";
 import { latencyGraphText } from "./latency_graph.ts";
 
-/** The tips of a subcommand to which each node has its own answer. */
-const REPORT_TIPS: CommandSpec["tips"] = [
-  "nondeterministic_output",
-  "request_policy:all_nodes",
-  "response_policy:special",
-];
-
-const latencyDoctor: CommandSpec = {
-  name: "doctor",
-  summary: "Explains the recorded spikes and suggests remedies.",
+/** The facts of a subcommand to which each node has its own answer. */
+const REPORT = {
   since: "2.8.13",
   group: "server",
   complexity: "O(1)",
-  arity: 2,
   flags: ["admin", "noscript", "loading", "stale"],
-  tips: REPORT_TIPS,
-  handler: latencyDoctorHandler,
+  tips: [
+    "nondeterministic_output",
+    "request_policy:all_nodes",
+    "response_policy:special",
+  ],
+} satisfies Partial<CommandSpec>;
+
+const latencyDoctor: CommandSpec = {
+  ...REPORT,
+  name: "doctor",
+  summary: "Explains the recorded spikes and suggests remedies.",
+  arity: 2,
+  handler: ({ reply, services }) => reply.verbatim(latencyReport(services)),
 };
 
 const latencyGraph: CommandSpec = {
+  ...REPORT,
   name: "graph",
   summary: "Draws an event's spikes as a text chart.",
-  since: "2.8.13",
-  group: "server",
-  complexity: "O(1)",
   arity: 3,
-  flags: ["admin", "noscript", "loading", "stale"],
-  tips: REPORT_TIPS,
   arguments: [string("event")],
   handler: latencyGraphHandler,
 };
 
 const latencyHistogram: CommandSpec = {
+  ...REPORT,
   name: "histogram",
   summary: "Reports cumulative histograms of execution time, per command.",
   since: "7.0.0",
-  group: "server",
   complexity: "O(N) for N commands",
   arity: -2,
-  flags: ["admin", "noscript", "loading", "stale"],
-  tips: REPORT_TIPS,
   arguments: [string("command", { optional: true, multiple: true })],
   handler: latencyHistogramHandler,
 };
 
 const latencyHistory: CommandSpec = {
+  ...REPORT,
   name: "history",
   summary: "Lists the time and duration of an event's spikes.",
-  since: "2.8.13",
-  group: "server",
-  complexity: "O(1)",
   arity: 3,
-  flags: ["admin", "noscript", "loading", "stale"],
-  tips: REPORT_TIPS,
   arguments: [string("event")],
   handler: latencyHistoryHandler,
 };
 
 const latencyLatest: CommandSpec = {
+  ...REPORT,
   name: "latest",
   summary: "Lists each event's newest and longest spike.",
-  since: "2.8.13",
-  group: "server",
-  complexity: "O(1)",
   arity: 2,
-  flags: ["admin", "noscript", "loading", "stale"],
-  tips: REPORT_TIPS,
   handler: latencyLatestHandler,
 };
 
 const latencyReset: CommandSpec = {
+  ...REPORT,
   name: "reset",
   summary: "Discards the spikes of the given events, or of all.",
-  since: "2.8.13",
-  group: "server",
-  complexity: "O(1)",
   arity: -2,
-  flags: ["admin", "noscript", "loading", "stale"],
   tips: ["request_policy:all_nodes", "response_policy:agg_sum"],
   arguments: [string("event", { optional: true, multiple: true })],
   handler: latencyResetHandler,
@@ -113,18 +98,13 @@ export const latency: CommandSpec = {
   ],
 };
 
-function latencyDoctorHandler(call: Call): void {
-  call.reply.verbatim(latencyReport(call.services));
-}
-
 function latencyGraphHandler(call: Call): void {
   const event = call.argText(2);
   const series = call.services.latency.events.get(event);
   if (series === undefined) {
-    call.reply.error(
+    return call.reply.error(
       `ERR No samples available for event '${untilNul(event)}'`,
     );
-    return;
   }
   const nowMs = call.services.clock.nowMs();
   call.reply.verbatim(latencyGraphText(event, series, nowMs));

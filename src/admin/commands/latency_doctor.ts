@@ -1,6 +1,7 @@
 /** LATENCY DOCTOR: what the spikes were, and what may help. */
 
 import type { Services } from "../../framework/services.ts";
+import type { LatencySeries } from "../../monitoring/stats/latency.ts";
 
 /** Advice, with the events that it may help against. */
 interface Advice {
@@ -45,6 +46,22 @@ const ADVICES: readonly Advice[] = [
   },
 ];
 
+/** Sums up the spikes of an event, in whole milliseconds. */
+export function summaryText(
+  { samples, max }: LatencySeries,
+  nowMs: number,
+): string {
+  const meanOf = (values: readonly number[]): number =>
+    Math.floor(values.reduce((sum, value) => sum + value) / values.length);
+  const values = samples.map(({ milliseconds }) => milliseconds);
+  const mean = meanOf(values);
+  const deviation = meanOf(values.map((value) => Math.abs(mean - value)));
+  const oldest = Math.min(...samples.map(({ time }) => time));
+  const seconds = Math.max(1, Math.floor(nowMs / 1000) - oldest);
+  const period = (seconds / samples.length).toFixed(2);
+  return `spikes ${samples.length}, one per ${period} s; mean ${mean} ms (+/- ${deviation}), longest ever ${max} ms.`;
+}
+
 /** The report, as a text of lines. */
 export function latencyReport(services: Services): string {
   const { latency, clock } = services;
@@ -58,11 +75,7 @@ export function latencyReport(services: Services): string {
   const lines = ["Latency spikes were observed in this instance:", ""];
   let number = 0;
   for (const [event, series] of events) {
-    const summary = latency.summary(series, nowMs);
-    const period = (summary.periodSeconds / summary.samples).toFixed(2);
-    lines.push(
-      `${++number}. ${event}: spikes ${summary.samples}, one per ${period} s; mean ${summary.average} ms (+/- ${summary.deviation}), longest ever ${series.max} ms.`,
-    );
+    lines.push(`${++number}. ${event}: ${summaryText(series, nowMs)}`);
   }
   const advices = ADVICES.filter((advice) =>
     advice.events.some((event) => events.has(event))

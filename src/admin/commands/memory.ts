@@ -9,41 +9,37 @@ import { allocatorReport } from "./memory_allocator.ts";
 import { memoryReport } from "./memory_doctor.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
 import { writeTiers } from "./memory_tiers.ts";
-import {
-  type ScriptFigures,
-  Scripting,
-} from "../../scripting/node/scripting.ts";
+import type { Services } from "../../framework/services.ts";
+import { Scripting } from "../../scripting/node/scripting.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 
-/** The tips of a subcommand to which each shard has its own answer. */
-const REPORT_TIPS: CommandSpec["tips"] = [
-  "nondeterministic_output",
-  "request_policy:all_shards",
-  "response_policy:special",
-];
-
-const memoryDoctor: CommandSpec = {
-  name: "doctor",
-  summary: "Explains unusual memory use and suggests remedies.",
+/** The facts of a subcommand to which each shard has its own answer. */
+const REPORT = {
   since: "4.0.0",
   group: "server",
-  complexity: "O(1)",
   arity: 2,
   flags: [],
-  tips: REPORT_TIPS,
-  handler: memoryDoctorHandler,
+  tips: [
+    "nondeterministic_output",
+    "request_policy:all_shards",
+    "response_policy:special",
+  ],
+} satisfies Partial<CommandSpec>;
+
+const memoryDoctor: CommandSpec = {
+  ...REPORT,
+  name: "doctor",
+  summary: "Explains unusual memory use and suggests remedies.",
+  complexity: "O(1)",
+  handler: ({ reply, services }) => reply.verbatim(memoryReport(services)),
 };
 
 const memoryMallocStats: CommandSpec = {
+  ...REPORT,
   name: "malloc-stats",
   summary: "Describes the state of the slab allocator.",
-  since: "4.0.0",
-  group: "server",
   complexity: "O(N) for N heap pages",
-  arity: 2,
-  flags: [],
-  tips: REPORT_TIPS,
-  handler: memoryMallocStatsHandler,
+  handler: ({ core, reply }) => reply.verbatim(allocatorReport(core)),
 };
 
 const memoryPurge: CommandSpec = {
@@ -60,14 +56,10 @@ const memoryPurge: CommandSpec = {
 };
 
 const memoryStats: CommandSpec = {
+  ...REPORT,
   name: "stats",
   summary: "Breaks memory use down by purpose.",
-  since: "4.0.0",
-  group: "server",
   complexity: "O(1)",
-  arity: 2,
-  flags: [],
-  tips: REPORT_TIPS,
   handler: memoryStatsHandler,
 };
 
@@ -113,14 +105,6 @@ const SLOT_BYTES = 5;
 /** Entries freed between two looks at whether there are more. */
 const PURGE_BATCH = 1024;
 
-function memoryDoctorHandler(call: Call): void {
-  call.reply.verbatim(memoryReport(call.services));
-}
-
-function memoryMallocStatsHandler(call: Call): void {
-  call.reply.verbatim(allocatorReport(call.core));
-}
-
 /** Frees what lazy freeing still holds, and releases all free pages. */
 function memoryPurgeHandler(call: Call): void {
   const { x, keyspace } = call;
@@ -133,13 +117,7 @@ function memoryPurgeHandler(call: Call): void {
 
 function memoryStatsHandler(call: Call): void {
   const memory = memoryOverhead(call.services);
-  const scripts = call.services.get(Scripting).figures;
-  const aof = call.services.get(Storage).appendOnly.figures;
-  const linkBytes = call.services.cluster?.linkBytes ?? 0;
-  const fields = [
-    ...useFields(memory, scripts, aof.bufferedBytes, linkBytes),
-    ...ratioFields(memory),
-  ];
+  const fields = [...useFields(memory, call.services), ...ratioFields(memory)];
   writeTiers({
     field: (name, value) =>
       fields.push([name.replace("_", ".").replaceAll("_", "-"), Number(value)]),
@@ -171,12 +149,8 @@ function databaseFields({ reply }: Call, memory: MemoryOverhead): void {
   }
 }
 
-function useFields(
-  memory: MemoryOverhead,
-  { scriptBytes, libraryBytes }: ScriptFigures,
-  aofBytes: number,
-  linkBytes: number,
-): StatsField[] {
+function useFields(memory: MemoryOverhead, services: Services): StatsField[] {
+  const { scriptBytes, libraryBytes } = services.get(Scripting).figures;
   return [
     ["peak.allocated", memory.peak],
     ["total.allocated", memory.used],
@@ -187,8 +161,8 @@ function useFields(
     // Replies are copies: they share nothing with the data.
     ["clients.normal.shared", 0],
     ["clients.normal.unshared", 0],
-    ["cluster.links", linkBytes],
-    ["aof.buffer", aofBytes],
+    ["cluster.links", services.cluster?.linkBytes ?? 0],
+    ["aof.buffer", services.get(Storage).appendOnly.figures.bufferedBytes],
     ["lua.caches", scriptBytes],
     ["functions.caches", libraryBytes],
     ["overhead.db.hashtable.lut", memory.tables],
@@ -229,22 +203,15 @@ function ratioFields(memory: MemoryOverhead): StatsField[] {
 function memoryUsageHandler(call: Call): void {
   for (let i = 3; i < call.argc; i += 2) {
     if (!call.argIs(i, "samples") || i + 1 >= call.argc) {
-      call.reply.error(errors.SYNTAX);
-      return;
+      return call.reply.error(errors.SYNTAX);
     }
     const samples = call.needInteger(i + 1);
     if (samples === undefined) return;
-    if (samples < 0n) {
-      call.reply.error(errors.SYNTAX);
-      return;
-    }
+    if (samples < 0n) return call.reply.error(errors.SYNTAX);
   }
   const { x } = call;
   const entry = x.find(call.db, call.argPtr(2), call.argLength(2));
-  if (entry === 0) {
-    call.reply.null();
-    return;
-  }
+  if (entry === 0) return call.reply.null();
   const expires = x.expiryOf(entry) !== -1n;
   call.reply.integer(
     x.entryUsage(entry) + SLOT_BYTES +

@@ -2,7 +2,7 @@
 
 import { humanBytes } from "../../framework/info_text.ts";
 import { type MemoryOverhead, memoryOverhead } from "./memory_overhead.ts";
-import { memoryTiers } from "./memory_tiers.ts";
+import { compressionSavedBytes, tierKeys } from "./memory_tiers.ts";
 import type { Services } from "../../framework/services.ts";
 import { limitWarning } from "../../server/configuration.ts";
 import { Replication } from "../../replication/node/replication.ts";
@@ -30,7 +30,7 @@ function compressionText(services: Services): string {
   if (values.maxmemoryCompression && engine.evictsToDisk) {
     return "maxmemory-compression has no effect with the LSM engine.\n";
   }
-  const { savedBytes } = memoryTiers(services).compression;
+  const savedBytes = compressionSavedBytes(services);
   if (savedBytes > 0) return `Compression saves ${humanBytes(savedBytes)}.\n`;
   if (
     values.maxmemoryCompression || engine.evictsToDisk ||
@@ -43,13 +43,14 @@ function compressionText(services: Services): string {
 }
 
 function tiersText(services: Services): string {
-  const { first, second } = memoryTiers(services);
-  if (second.keys === 0) return "";
-  return `The first tier holds ${first.keys} keys in ${
-    humanBytes(first.bytes)
-  }, and the second tier ${second.keys} keys in ${
-    humanBytes(second.bytes)
-  } of at most ${humanBytes(second.bytesMax)}.\n`;
+  const { x } = services.core;
+  const { first, second } = tierKeys(services);
+  if (second === 0) return "";
+  return `The first tier holds ${first} keys in ${
+    humanBytes(x.heapBytes())
+  }, and the second tier ${second} keys in ${
+    humanBytes(x.tieredBytes())
+  } of at most ${humanBytes(x.tierSecondMax())}.\n`;
 }
 
 function findingsText(services: Services): string {

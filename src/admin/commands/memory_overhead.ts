@@ -52,22 +52,15 @@ export interface MemoryOverhead {
   readonly resident: number;
 }
 
-/** Replicas share what is kept: beyond the backlog's size it is there for them. */
-function streamMemory(
-  { stream: { backlog }, replicas }: Replication,
-): Pick<MemoryOverhead, "stream" | "backlog" | "replicas" | "uncounted"> {
-  const stream = backlog?.heldBytes ?? 0;
-  const uncounted = Math.max(0, stream - (backlog?.sizeBytes ?? 0));
-  const excess = replicas.length === 0 ? 0 : uncounted;
-  return { stream, backlog: stream - excess, replicas: excess, uncounted };
-}
-
 /** Computes it; O(clients that have changed + databases in use). */
 export function memoryOverhead(services: Services): MemoryOverhead {
   const { core, keyspace, figures, clients, memoryRelease } = services;
-  const replication = services.get(Replication);
+  const { output: { backlog }, replicas } = services.get(Replication);
   const { x } = core;
-  const { stream, backlog, replicas, uncounted } = streamMemory(replication);
+  const stream = backlog?.heldBytes ?? 0;
+  // Replicas share what is kept: beyond the backlog's size it is there for them.
+  const uncounted = Math.max(0, stream - (backlog?.sizeBytes ?? 0));
+  const replicaBytes = replicas.length === 0 ? 0 : uncounted;
   const { uncountedIndexBytes } = keyspace.capacity;
   const indexBytes = keyspace.indexBytes + uncountedIndexBytes;
   const used = x.memoryUsed() + stream + indexBytes;
@@ -108,8 +101,8 @@ export function memoryOverhead(services: Services): MemoryOverhead {
     startup,
     clients: clientBytes,
     stream,
-    backlog,
-    replicas,
+    backlog: stream - replicaBytes,
+    replicas: replicaBytes,
     uncounted: uncounted + uncountedIndexBytes + x.memoryUsed() -
       x.memoryCounted(),
     databases,

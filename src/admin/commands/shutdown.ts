@@ -49,30 +49,22 @@ export const shutdown: CommandSpec = {
   handler: shutdownHandler,
 };
 
+/** The options but for ABORT, which must be alone. */
+const OPTIONS = new Set(["nosave", "save", "now", "force", "safe", "failover"]);
+
 function shutdownHandler(call: Call): void {
-  const given = {
-    nosave: false,
-    save: false,
-    now: false,
-    force: false,
-    safe: false,
-    failover: false,
-  };
-  let abort = false;
-  for (let i = 1; i < call.argc; i++) {
-    const word = call.argWord(i);
-    if (word === "abort") abort = true;
-    else if (Object.hasOwn(given, word)) {
-      given[word as keyof typeof given] = true;
-    } else return call.reply.error(errors.SYNTAX);
-  }
-  const { nosave, save, now, force, safe, failover } = given;
-  if ((abort && Object.values(given).includes(true)) || (nosave && save)) {
+  const given = new Set<string>();
+  for (let i = 1; i < call.argc; i++) given.add(call.argWord(i));
+  const abort = given.size === 1 && given.has("abort");
+  const save = given.has("save");
+  const nosave = given.has("nosave");
+  const force = given.has("force");
+  if (!(abort || given.isSubsetOf(OPTIONS)) || (nosave && save)) {
     return call.reply.error(errors.SYNTAX);
   }
   const { cluster, lifecycle } = call.services;
   // In a cluster a master hands over to a replica without being asked to.
-  if (failover && cluster === undefined) {
+  if (given.has("failover") && cluster === undefined) {
     return call.reply.error(
       "ERR SHUTDOWN FAILOVER is only supported in cluster mode.",
     );
@@ -91,9 +83,9 @@ function shutdownHandler(call: Call): void {
   // A client that ends the server gets no reply. If it failed, the log has the reason.
   const outcome = lifecycle.shutdown({
     save: save ? true : nosave ? false : undefined,
-    now,
+    now: given.has("now"),
     force,
-    safe,
+    safe: given.has("safe"),
   });
   if (outcome === "failed") call.reply.error(FAILED);
   else if (outcome === "waiting") awaitEnd(call);

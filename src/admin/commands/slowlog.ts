@@ -36,7 +36,7 @@ const slowlogLen: CommandSpec = {
     "response_policy:agg_sum",
     "nondeterministic_output",
   ],
-  handler: slowlogLenHandler,
+  handler: (call) => call.reply.integer(call.services.commandLogs.slow.length),
 };
 
 const slowlogReset: CommandSpec = {
@@ -72,10 +72,7 @@ export const slowlog: CommandSpec = {
 const COUNT_DEFAULT = 10;
 
 function slowlogGetHandler(call: Call): void {
-  if (call.argc > 3) {
-    replyUnknownSubcommand(call);
-    return;
-  }
+  if (call.argc > 3) return replyUnknownSubcommand(call);
   const count = call.argc === 3 ? countOrReply(call) : COUNT_DEFAULT;
   if (count === undefined) return;
   const { reply } = call;
@@ -97,8 +94,7 @@ function slowlogGetHandler(call: Call): void {
 export function countOrReply(call: Call): number | undefined {
   const wanted = call.argInteger(2);
   if (wanted === undefined || wanted < -1n) {
-    call.reply.error("ERR count should be greater than or equal to -1");
-    return undefined;
+    return call.refuse("ERR count should be greater than or equal to -1");
   }
   return wanted === -1n ? Infinity : Number(wanted);
 }
@@ -111,10 +107,6 @@ export function replyEntry({ reply }: Call, entry: CommandLogEntry): void {
   reply.texts(entry.args);
   reply.text(entry.clientAddress);
   reply.text(entry.clientName);
-}
-
-function slowlogLenHandler(call: Call): void {
-  call.reply.integer(call.services.commandLogs.slow.length);
 }
 
 function slowlogResetHandler(call: Call): void {

@@ -9,7 +9,7 @@ import type {
   Meter,
   Observable,
 } from "@opentelemetry/api";
-import { infoFields, pairsOf } from "../commands/info.ts";
+import { infoFields, METRIC_SECTIONS, pairsOf } from "../commands/info.ts";
 import type { Services } from "../../framework/services.ts";
 
 /** A `counter` only grows; a `sum` goes up and down, and can be added up over servers. */
@@ -44,16 +44,9 @@ master_repl_offset               redis.replication.offset                     ga
 repl_backlog_first_byte_offset   redis.replication.backlog_first_byte_offset  gauge   By
 `.trim().split("\n").map((line) => line.split(/\s+/));
 
-const CPU_STATES = [
-  ...["sys", "user", "sys_children", "user_children"],
-  ...["sys_main_thread", "user_main_thread"],
-];
 const PERCENTILES = ["p50", "p99", "p99.9"];
 
-const SECTIONS = [
-  ...["server", "clients", "memory", "persistence", "stats", "replication"],
-  ...["cpu", "commandstats", "latencystats", "keyspace"],
-];
+const SECTIONS = [...METRIC_SECTIONS, "commandstats", "latencystats"];
 
 /** Has the figures asked for whenever the runtime sends metrics. */
 export function observeMetrics(meter: Meter, services: Services): void {
@@ -98,16 +91,14 @@ export function observeMetrics(meter: Meter, services: Services): void {
     for (const { field, observable } of figures) {
       tell(observable, fields.get(field));
     }
-    for (const state of CPU_STATES) {
-      tell(cpuTime, fields.get(`used_cpu_${state}`), { state });
-    }
     for (const [field, text] of fields) {
       const [, kind, name] =
-        /^(cmdstat_|latency_percentiles_usec_|db(?=\d+$))(.+)$/
+        /^(used_cpu_|cmdstat_|latency_percentiles_usec_|db(?=\d+$))(.+)$/
           .exec(field) ?? [];
       if (kind === undefined) continue;
       const parts = pairsOf(text);
-      if (kind === "cmdstat_") {
+      if (kind === "used_cpu_") tell(cpuTime, text, { state: name });
+      else if (kind === "cmdstat_") {
         tell(calls, parts.calls, { cmd: name });
         tell(microseconds, parts.usec, { cmd: name });
       } else if (kind === "db") {

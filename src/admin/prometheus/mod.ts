@@ -4,6 +4,7 @@ import { lowerCase } from "../../base/byte_string.ts";
 import type { HttpServers } from "../../base/interfaces.ts";
 import type { Server } from "../../server/server.ts";
 import { HttpPort } from "../../http/http_port.ts";
+import { infoFields, METRIC_SECTIONS } from "../commands/info.ts";
 import { unreadiness } from "./health.ts";
 import { addOwnMetrics } from "./own_metrics.ts";
 import { addRedisMetrics } from "./redis_metrics.ts";
@@ -11,6 +12,7 @@ import { answer, type Pages, respond } from "./requests.ts";
 import { MetricsText } from "../../monitoring/metrics_text.ts";
 
 const CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+const SECTIONS = [...METRIC_SECTIONS, "cluster", "cluster_info"];
 
 /** Serves /metrics, /livez and /readyz. */
 export class MetricsPort {
@@ -60,8 +62,9 @@ export class MetricsPort {
     const { clock } = server;
     const startMs = clock.monotonicMs();
     const text = new MetricsText();
-    addRedisMetrics(text, server);
-    addOwnMetrics(text, server);
+    const fields = infoFields(server, SECTIONS);
+    addRedisMetrics(text, server, fields);
+    addOwnMetrics(text, server, fields);
     for (const one of server.subsystems) one.metrics?.(text, server);
     text.counter(
       "redis_exporter_scrapes_total",

@@ -1,14 +1,28 @@
 /** Metrics that are AiKv's own. */
 
 import { AIKV_VERSION } from "../../base/version.ts";
-import { memoryTiers, type TierUse } from "../commands/memory_tiers.ts";
+import type { InfoFields } from "../commands/info.ts";
 import type { Services } from "../../framework/services.ts";
 import { durationSamples } from "./command_metrics.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 
+/** The help of the gauges that are named like their fields of INFO. */
+const COMPRESSION_GAUGES = {
+  aikv_compression_input_bytes:
+    "Size of the compressed values before compression.",
+  aikv_compression_output_bytes: "Size of the compressed values.",
+  aikv_compression_saved_bytes:
+    "Memory that compression saves, less that of its dictionaries.",
+  aikv_compression_dictionaries: "Number of compression dictionaries.",
+};
+
 /** Adds them all. */
-export function addOwnMetrics(text: MetricsText, services: Services): void {
-  const { process, stats, json } = services;
+export function addOwnMetrics(
+  text: MetricsText,
+  services: Services,
+  fields: InfoFields,
+): void {
+  const { process, stats, json, scheduler } = services;
   text.add("aikv_info", "gauge", "Version of the server.", [
     { labels: labels({ version: AIKV_VERSION }), value: 1 },
   ]);
@@ -30,14 +44,7 @@ export function addOwnMetrics(text: MetricsText, services: Services): void {
   );
   text.gauge("aikv_json_documents", "JSON documents in memory.", json.count);
   addLimitMetrics(text, services);
-  addTierMetrics(text, services);
-  addDebtMetrics(text, services);
-}
-
-function addDebtMetrics(
-  text: MetricsText,
-  { scheduler, stats }: Services,
-): void {
+  addTierMetrics(text, fields);
   for (const { name, help, amount } of scheduler.debts) {
     text.gauge(`aikv_debt_${name}`, help, amount());
   }
@@ -74,51 +81,34 @@ function addLimitMetrics(
   );
 }
 
-function addTierMetrics(text: MetricsText, services: Services): void {
-  const { first, second, promotions, demotions, compression } = memoryTiers(
-    services,
-  );
-  const add = (name: string, help: string, field: keyof TierUse): void =>
-    text.add(name, "gauge", help, [
-      { labels: labels({ tier: "first" }), value: first[field] },
-      { labels: labels({ tier: "second" }), value: second[field] },
-    ]);
+function addTierMetrics(text: MetricsText, fields: InfoFields): void {
+  const valueOf = (field: string): number => Number(fields.get(field));
+  const add = (name: string, help: string, suffix: string): void => {
+    const samples = ["first", "second"].map((tier) => ({
+      labels: labels({ tier }),
+      value: valueOf(`aikv_${tier}_tier_${suffix}`),
+    }));
+    text.add(name, "gauge", help, samples);
+  };
   add("aikv_tier_used_bytes", "Bytes used in a memory tier.", "bytes");
-  add("aikv_tier_limit_bytes", "Size of a memory tier.", "bytesMax");
+  add("aikv_tier_limit_bytes", "Size of a memory tier.", "max_bytes");
   add("aikv_tier_keys", "Number of keys in a memory tier.", "keys");
   add(
     "aikv_tier_dirty_bytes",
     "Bytes in free pages that have not been returned to the operating system.",
-    "dirtyBytes",
+    "dirty_bytes",
   );
   text.counter(
     "aikv_tier_promotions_total",
     "Keys moved from the second tier to the first.",
-    promotions,
+    valueOf("aikv_tier_promotions"),
   );
   text.counter(
     "aikv_tier_demotions_total",
     "Keys moved from the first tier to the second.",
-    demotions,
+    valueOf("aikv_tier_demotions"),
   );
-  text.gauge(
-    "aikv_compression_input_bytes",
-    "Size of the compressed values before compression.",
-    compression.inputBytes,
-  );
-  text.gauge(
-    "aikv_compression_output_bytes",
-    "Size of the compressed values.",
-    compression.outputBytes,
-  );
-  text.gauge(
-    "aikv_compression_saved_bytes",
-    "Memory that compression saves, less that of its dictionaries.",
-    compression.savedBytes,
-  );
-  text.gauge(
-    "aikv_compression_dictionaries",
-    "Number of compression dictionaries.",
-    compression.dictionaries,
-  );
+  for (const [field, help] of Object.entries(COMPRESSION_GAUGES)) {
+    text.gauge(field, help, valueOf(field));
+  }
 }

@@ -1,6 +1,6 @@
 /** The metrics of redis_exporter: names, labels, types and meaning are its. */
 
-import { infoFields, pairsOf } from "../commands/info.ts";
+import { type InfoFields, pairsOf } from "../commands/info.ts";
 import type { Services } from "../../framework/services.ts";
 import { addCommandMetrics } from "./command_metrics.ts";
 import { COUNTERS, GAUGES } from "./info_fields.ts";
@@ -11,19 +11,15 @@ import {
   type Sample,
 } from "../../monitoring/metrics_text.ts";
 
-const SECTIONS = [
-  ...["server", "clients", "memory", "persistence", "stats", "replication"],
-  ...["cpu", "cluster", "cluster_info", "keyspace"],
-];
-
 /** Options that are metrics of their own. */
 const OPTIONS = ["io-threads", "maxclients", "maxmemory", "repl-backlog-size"];
 
-type Fields = ReadonlyMap<string, string>;
-
 /** Adds them all. */
-export function addRedisMetrics(text: MetricsText, services: Services): void {
-  const fields = infoFields(services, SECTIONS);
+export function addRedisMetrics(
+  text: MetricsText,
+  services: Services,
+  fields: InfoFields,
+): void {
   text.gauge("redis_up", "1 if the server is up.", 1);
   addFields(text, fields);
   addInstance(text, fields, services);
@@ -54,7 +50,7 @@ function numberOf(value: string): number | undefined {
   return Number.isNaN(number) ? undefined : number;
 }
 
-function addFields(text: MetricsText, fields: Fields): void {
+function addFields(text: MetricsText, fields: InfoFields): void {
   for (const [field, value] of fields) {
     const number = numberOf(value);
     if (number === undefined) continue;
@@ -76,21 +72,17 @@ function addFields(text: MetricsText, fields: Fields): void {
 
 function addInstance(
   text: MetricsText,
-  fields: Fields,
+  fields: InfoFields,
   { lifecycle }: Services,
 ): void {
-  const named = (...names: string[]) =>
-    labels(Object.fromEntries(
-      names.map((name) => [name, fields.get(name) ?? ""]),
-    ));
-  text.add("redis_instance_info", "gauge", "Information about the server.", [{
-    labels: named(
-      ...["role", "redis_version", "redis_build_id", "redis_mode", "os"],
-      ...["maxmemory_policy", "tcp_port", "run_id", "process_id"],
-      "master_replid",
-    ),
-    value: 1,
-  }]);
+  const values = [
+    ...["role", "redis_version", "redis_build_id", "redis_mode", "os"],
+    ...["maxmemory_policy", "tcp_port", "run_id", "process_id"],
+    "master_replid",
+  ].map((name) => [name, fields.get(name) ?? ""]);
+  text.add("redis_instance_info", "gauge", "Information about the server.", [
+    { labels: labels(Object.fromEntries(values)), value: 1 },
+  ]);
   text.gauge(
     "redis_start_time_seconds",
     "Unix time at which the server was started.",
@@ -99,7 +91,11 @@ function addInstance(
 }
 
 /** INFO leaves out databases without keys; the exporter does not. */
-function addDatabases(text: MetricsText, fields: Fields, count: number): void {
+function addDatabases(
+  text: MetricsText,
+  fields: InfoFields,
+  count: number,
+): void {
   const databases = Array.from({ length: count }, (_, index) => {
     const db = `db${index}`;
     return { labels: labels({ db }), line: fields.get(db) };
@@ -128,7 +124,7 @@ function addDatabases(text: MetricsText, fields: Fields, count: number): void {
   );
 }
 
-function addReplication(text: MetricsText, fields: Fields): void {
+function addReplication(text: MetricsText, fields: InfoFields): void {
   addMaster(text, fields);
   const replicas = [...fields].filter(([field]) => /^slave\d+$/.test(field))
     .map(([, value]) => pairsOf(value));
@@ -151,7 +147,7 @@ function addReplication(text: MetricsText, fields: Fields): void {
 }
 
 /** Metrics of replicas only. */
-function addMaster(text: MetricsText, fields: Fields): void {
+function addMaster(text: MetricsText, fields: InfoFields): void {
   const host = fields.get("master_host");
   if (host === undefined) return;
   const master = {
@@ -162,28 +158,20 @@ function addMaster(text: MetricsText, fields: Fields): void {
   text.add("redis_slave_info", "gauge", "Information about the replica.", [
     { labels: labels({ ...master, read_only }), value: 1 },
   ]);
-  const add = (name: string, value: number) =>
-    text.add(`redis_${name}`, "gauge", `The ${name} field of INFO.`, [
-      { labels: labels(master), value },
-    ]);
-  text.add(
-    "redis_master_link_up",
-    "gauge",
-    "1 if the link to the master is up.",
-    [
-      {
-        labels: labels(master),
-        value: Number(fields.get("master_link_status") === "up"),
-      },
-    ],
-  );
+  const add = (name: string, help: string, value: number): void =>
+    text.add(name, "gauge", help, [{ labels: labels(master), value }]);
+  const isUp = Number(fields.get("master_link_status") === "up");
+  add("redis_master_link_up", "1 if the link to the master is up.", isUp);
   for (
     const name of [
       "master_last_io_seconds_ago",
       "master_sync_in_progress",
       "slave_repl_offset",
     ]
-  ) add(name, Number(fields.get(name)));
+  ) {
+    const value = Number(fields.get(name));
+    add(`redis_${name}`, `The ${name} field of INFO.`, value);
+  }
 }
 
 function addOptions(text: MetricsText, { config }: Services): void {

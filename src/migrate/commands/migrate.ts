@@ -1,5 +1,6 @@
 /** Handing keys over to another server. */
 
+import { TIMER_MS_MAX } from "../../base/limits.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { secretOptions } from "../../framework/secrets.ts";
@@ -18,6 +19,7 @@ import {
 } from "../../framework/spec.ts";
 import { breaksLink } from "../../types/derived.ts";
 import { Migrations } from "../node/migrations.ts";
+import type { Shipment } from "../node/shipment.ts";
 
 /** `MIGRATE` */
 export const migrate: CommandSpec = {
@@ -87,8 +89,6 @@ const TIMEOUT = 5;
 const FIRST_OPTION = 6;
 
 const TIMEOUT_MS_DEFAULT = 1000;
-/** Longest time that a timer of the runtime takes. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 /** Arguments of a call in JavaScript are limited. */
 const KEYS_A_DEL_MAX = 10_000;
 
@@ -123,11 +123,9 @@ function migrateKeys(args: ArgumentView): KeyReference[] {
   return [{ index: KEY, flags }];
 }
 
-/** Options of a call. Texts are byte strings. */
-interface Options {
-  readonly isCopy: boolean;
-  readonly replaces: boolean;
-  readonly credentials: readonly string[];
+/** Options of a call. */
+interface Options
+  extends Pick<Shipment, "isCopy" | "replaces" | "credentials"> {
   /** Arguments that are keys. */
   readonly keys: readonly number[];
 }
@@ -150,10 +148,7 @@ function migrateHandler(call: Call): void {
     }
     keys.push(call.argText(index));
   }
-  if (keys.length === 0) {
-    call.reply.simple("NOKEY");
-    return;
-  }
+  if (keys.length === 0) return call.reply.simple("NOKEY");
   call.services.get(Migrations).ship(call, {
     ...options,
     host: call.argPrinted(1),
@@ -162,7 +157,7 @@ function migrateHandler(call: Call): void {
     db,
     timeoutMs: timeoutMs <= 0n
       ? TIMEOUT_MS_DEFAULT
-      : Math.min(Number(timeoutMs), TIMEOUT_MS_MAX),
+      : Math.min(Number(timeoutMs), TIMER_MS_MAX),
     keys,
   }, (later, delivery) => {
     if (!isCopy) removeDelivered(later, delivery.keys);
@@ -198,10 +193,9 @@ function optionsOrReply(call: Call): Options | undefined {
     const option = call.argWord(i);
     if (option === "keys") {
       if (call.argLength(KEY) !== 0) {
-        call.reply.error(
+        return call.refuse(
           "ERR When using MIGRATE KEYS option, the key argument must be set to the empty string",
         );
-        return undefined;
       }
       const count = call.argc - i - 1;
       keys = Array.from({ length: count }, (_, n) => i + 1 + n);
@@ -209,8 +203,7 @@ function optionsOrReply(call: Call): Options | undefined {
     }
     const valueCount = VALUES_OF_OPTION.get(option);
     if (valueCount === undefined || i + valueCount >= call.argc) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
+      return call.refuse(errors.SYNTAX);
     }
     given.add(option);
     if (valueCount > 0) {

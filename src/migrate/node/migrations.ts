@@ -55,6 +55,8 @@ interface Progress extends Delivery {
   problem: string | undefined;
   step: "writing" | "reading";
   hasReplied: boolean;
+  /** The connection has ended, and not by a timeout. */
+  isBroken: boolean;
 }
 
 /** The transfers of MIGRATE, and their connections. */
@@ -193,41 +195,38 @@ export class Migrations {
   /** Sends the keys; on a new connection if the one that was kept turns out to be dead. */
   async #deliver(first: Target, order: Order): Promise<Delivery> {
     const { isReused } = first;
-    const progress = newProgress();
-    const error = await this.#tryOn(first, order, progress);
-    if (error === undefined) return progress;
-    if (!isReused || progress.hasReplied || error.isTimeout) {
-      return withProblem(progress);
-    }
+    const progress = await this.#tryOn(first, order);
+    if (!isReused || progress.hasReplied || !progress.isBroken) return progress;
     const second = await this.#connect(order.shipment);
     if (typeof second === "string") return { keys: [], problem: second };
     this.#targets.lend();
-    const again = newProgress();
-    return await this.#tryOn(second, order, again) === undefined
-      ? again
-      : withProblem(again);
+    return await this.#tryOn(second, order);
   }
 
-  /** The error that has ended the connection, if one has. */
-  async #tryOn(
-    target: Target,
-    order: Order,
-    progress: Progress,
-  ): Promise<RespConnectionError | undefined> {
+  async #tryOn(target: Target, order: Order): Promise<Progress> {
+    const progress: Progress = {
+      keys: [],
+      problem: undefined,
+      step: "writing",
+      hasReplied: false,
+      isBroken: false,
+    };
     target.client.timeoutMs = order.shipment.timeoutMs;
     try {
       await this.#greet(target, order.shipment, progress);
       if (progress.problem === undefined) {
         await this.#send(target.client, order, progress);
       }
-      return undefined;
     } catch (error) {
-      if (error instanceof RespConnectionError) return error;
-      throw error;
+      if (!(error instanceof RespConnectionError)) throw error;
+      progress.isBroken = !error.isTimeout;
+      // The other side's own words count more.
+      progress.problem ??= lostWhile(progress.step);
     } finally {
       target.isReused = true;
       this.#targets.give(target);
     }
+    return progress;
   }
 
   /** Logs in and selects the database, as far as that is needed. */
@@ -379,15 +378,6 @@ function confirm(reply: RespReply, progress: Progress): boolean {
   if (!(reply instanceof RespError)) return true;
   progress.problem ??= `ERR Target instance replied with error: ${reply.text}`;
   return false;
-}
-
-function newProgress(): Progress {
-  return { keys: [], problem: undefined, step: "writing", hasReplied: false };
-}
-
-/** The result where the connection was lost; the other side's own words count more. */
-function withProblem({ keys, problem, step }: Progress): Delivery {
-  return { keys, problem: problem ?? lostWhile(step) };
 }
 
 function lostWhile(step: Progress["step"]): string {

@@ -29,21 +29,12 @@ export class Histogram {
   readonly #counts = new Float64Array(BUCKETS);
   /** Sums of those of each power of two: reading need not look at all. */
   readonly #powers = new Float64Array(POWERS);
-  #total = 0;
-  #microseconds = 0;
+  /** The number of values, and their sum. */
+  total = 0;
+  microseconds = 0;
   /** The last run of equal values, which no bucket holds yet. Sampled times repeat. */
   #runMicroseconds = 0;
   #runCount = 0;
-
-  /** Number of values. */
-  get total(): number {
-    return this.#total;
-  }
-
-  /** Sum of the values. */
-  get microseconds(): number {
-    return this.#microseconds;
-  }
 
   /** Adds `count` values of so many microseconds. */
   add(microseconds: number, count: number): void {
@@ -52,8 +43,8 @@ export class Histogram {
       this.#runMicroseconds = microseconds;
     }
     this.#runCount += count;
-    this.#total += count;
-    this.#microseconds += microseconds * count;
+    this.total += count;
+    this.microseconds += microseconds * count;
   }
 
   #endRun(): void {
@@ -88,11 +79,11 @@ export class Histogram {
 
   /** Microseconds that `percent` of the values do not exceed; 0 without values. */
   percentile(percent: number): number {
-    if (this.#total === 0) return 0;
+    if (this.total === 0) return 0;
     this.#endRun();
     const wanted = Math.max(
       1,
-      Math.floor(Math.min(100, percent) / 100 * this.#total + 0.5),
+      Math.floor(Math.min(100, percent) / 100 * this.total + 0.5),
     );
     let seen = 0;
     let power = 0;
@@ -121,7 +112,7 @@ export class Histogram {
       });
     };
     for (let step = STEP_MIN; step <= STEP_MAX; step *= 2) {
-      if (reported === this.#total) return steps;
+      if (reported === this.total) return steps;
       report(indexOf(step));
     }
     report(BUCKETS - 1);

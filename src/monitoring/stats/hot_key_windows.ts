@@ -14,18 +14,14 @@ export class HotKeyWindows {
   #count = 0;
   #windowMs = 1000;
   /** Of all accesses so many are counted. */
-  #fraction = 0.01;
+  fraction = 0.01;
   #live = new HeavyKeys(0);
   #startMs = 0;
-  /** The last window that is over. */
-  #last: readonly HotKey[] = [];
+  /** The hottest keys of the last window that is over. */
+  last: readonly HotKey[] = [];
 
   get isOn(): boolean {
     return this.#count > 0;
-  }
-
-  get fraction(): number {
-    return this.#fraction;
   }
 
   /** Other options: what was counted under the old ones goes, but for the last window. */
@@ -36,14 +32,14 @@ export class HotKeyWindows {
     nowMs: number,
   ): void {
     this.#count = count;
-    this.#fraction = percentage / 100;
+    this.fraction = percentage / 100;
     this.#windowMs = seconds * 1000;
-    this.#last = this.#last.slice(0, count);
+    this.last = this.last.slice(0, count);
     this.#begin(nowMs);
   }
 
   reset(nowMs: number): void {
-    this.#last = [];
+    this.last = [];
     this.#begin(nowMs);
   }
 
@@ -61,7 +57,7 @@ export class HotKeyWindows {
     const durationMs = nowMs - this.#startMs;
     if (!this.isOn || durationMs < this.#windowMs) return;
     // A server that stood still has not seen what its clients do in such a time.
-    this.#last = durationMs >= 2 * this.#windowMs
+    this.last = durationMs >= 2 * this.#windowMs
       ? []
       : this.#live.top(this.#count).map(([name, accesses]) => {
         const blank = name.indexOf(" ");
@@ -69,15 +65,10 @@ export class HotKeyWindows {
           db: Number(name.slice(0, blank)),
           key: name.slice(blank + 1),
           accessesASecond: Math.round(
-            accesses / this.#fraction / durationMs * 1000,
+            accesses / this.fraction / durationMs * 1000,
           ),
         };
       });
     this.#begin(nowMs);
-  }
-
-  /** The hottest keys of the last window that is over. */
-  get last(): readonly HotKey[] {
-    return this.#last;
   }
 }

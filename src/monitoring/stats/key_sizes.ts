@@ -5,7 +5,7 @@
  */
 
 import type { Clock } from "../../base/interfaces.ts";
-import { SLICE_MS } from "../../base/limits.ts";
+import { runSlice, type Work } from "../../base/work.ts";
 import type { Core } from "../../core/mod.ts";
 
 /** Keys looked at within a command: a millisecond or two. */
@@ -21,41 +21,21 @@ const CLASSES = 33;
 export type SizeCounts = ReadonlyMap<number, readonly Int32Array[]>;
 
 /** One walk over the keys of all databases. */
-class Walk {
-  readonly counts = new Map<number, readonly Int32Array[]>();
-  readonly #core: Core;
-  readonly #databases: number;
-  #db = 0;
-  /** Where the core counts; undefined between two databases. */
-  #address: number | undefined = undefined;
-
-  constructor(core: Core, databases: number) {
-    this.#core = core;
-    this.#databases = databases;
-  }
-
-  /** Looks at some keys; true while others remain. */
-  goOn(): boolean {
-    const { x } = this.#core;
-    if (this.#address === undefined) {
-      while (
-        this.#db < this.#databases && this.#core.x.keysInMemory(this.#db) === 0
-      ) {
-        this.#db++;
-      }
-      if (this.#db === this.#databases) return false;
-      this.#address = x.sizesBegin() >>> 0;
-    }
-    if (x.sizesCount(this.#db, BATCH) !== 0) return true;
-    const first = this.#address >>> 2;
+function* countSizes(core: Core, databases: number): Work<SizeCounts> {
+  const { x } = core;
+  const counts = new Map<number, readonly Int32Array[]>();
+  for (let db = 0; db < databases; db++) {
+    if (x.keysInMemory(db) === 0) continue;
+    const first = x.sizesBegin() >>> 2;
+    while (x.sizesCount(db, BATCH) !== 0) yield;
     const ofTypes = Array.from({ length: TYPES }, (_, type) => {
       const start = first + type * CLASSES;
-      return this.#core.i32.slice(start, start + CLASSES);
+      return core.i32.slice(start, start + CLASSES);
     });
-    this.counts.set(this.#db++, ofTypes);
-    this.#address = undefined;
-    return true;
+    counts.set(db, ofTypes);
+    yield;
   }
+  return counts;
 }
 
 /** Counts that somebody has asked for. */
@@ -63,7 +43,7 @@ export class KeySizes {
   readonly #core: Core;
   readonly #databases: number;
   readonly #clock: Clock;
-  #walk: Walk | undefined = undefined;
+  #walk: Work<SizeCounts> | undefined = undefined;
   #last: SizeCounts = new Map();
   #lastMs: number | undefined = undefined;
 
@@ -81,11 +61,12 @@ export class KeySizes {
     if (this.#isSmall()) {
       // The core counts for one walk at a time.
       this.#walk = undefined;
-      const walk = new Walk(this.#core, this.#databases);
-      while (walk.goOn());
-      return { counts: walk.counts, age: undefined };
+      for (const walk = countSizes(this.#core, this.#databases);;) {
+        const { done, value } = walk.next();
+        if (done) return { counts: value, age: undefined };
+      }
     }
-    this.#walk ??= new Walk(this.#core, this.#databases);
+    this.#walk ??= countSizes(this.#core, this.#databases);
     const age = this.#lastMs === undefined
       ? -1
       : Math.floor((this.#clock.monotonicMs() - this.#lastMs) / 1000);
@@ -96,15 +77,14 @@ export class KeySizes {
   goOn(): void {
     const walk = this.#walk;
     if (walk === undefined) return;
-    const clock = this.#clock;
-    const startMs = clock.monotonicMs();
-    do {
-      if (walk.goOn()) continue;
-      this.#last = walk.counts;
-      this.#lastMs = clock.monotonicMs();
+    runSlice(this.#clock, () => {
+      const { done, value } = walk.next();
+      if (!done) return true;
+      this.#last = value;
+      this.#lastMs = this.#clock.monotonicMs();
       this.#walk = undefined;
-      return;
-    } while (clock.monotonicMs() - startMs < SLICE_MS);
+      return false;
+    });
   }
 
   #isSmall(): boolean {

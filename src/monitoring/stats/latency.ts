@@ -18,18 +18,6 @@ export interface LatencySeries {
   samples: LatencySample[];
 }
 
-/** Summary of an event's spikes, in whole milliseconds. */
-export interface LatencySummary {
-  readonly samples: number;
-  readonly min: number;
-  readonly max: number;
-  readonly average: number;
-  /** Mean distance from the average. */
-  readonly deviation: number;
-  /** Seconds since the oldest spike, at least 1. */
-  readonly periodSeconds: number;
-}
-
 /** Spikes by event. */
 export class LatencyMonitor {
   /** `latency-monitor-threshold`, milliseconds; 0: off. */
@@ -45,11 +33,7 @@ export class LatencyMonitor {
   /** Adds a spike whatever the threshold. */
   add(event: string, milliseconds: number, nowMs: number): void {
     const time = Math.floor(nowMs / 1000);
-    let series = this.events.get(event);
-    if (series === undefined) {
-      series = { max: 0, samples: [] };
-      this.events.set(event, series);
-    }
+    const series = this.events.getOrInsert(event, { max: 0, samples: [] });
     if (milliseconds > series.max) series.max = milliseconds;
     const samples = series.samples;
     const last = samples.at(-1);
@@ -73,26 +57,5 @@ export class LatencyMonitor {
       count++;
     }
     return count;
-  }
-
-  /** Sums up the spikes of an event. */
-  summary(series: LatencySeries, nowMs: number): LatencySummary {
-    const values = series.samples.map((sample) => sample.milliseconds);
-    const count = values.length;
-    const sum = values.reduce((total, value) => total + value, 0);
-    const average = Math.floor(sum / count);
-    const distances = values.reduce(
-      (total, value) => total + Math.abs(average - value),
-      0,
-    );
-    const oldest = Math.min(...series.samples.map((sample) => sample.time));
-    return {
-      samples: count,
-      min: Math.min(...values),
-      max: Math.max(...values),
-      average,
-      deviation: Math.floor(distances / count),
-      periodSeconds: Math.max(1, Math.floor(nowMs / 1000) - oldest),
-    };
   }
 }

@@ -85,11 +85,6 @@ export class ServerPersistence {
     return this.background.isRunning;
   }
 
-  /** Makes the save or rewrite in progress fail (DEBUG FAIL-SNAPSHOT). */
-  failInBackground(): void {
-    this.writer.failLast();
-  }
-
   /**
    * Begins to send the data as they are now: it counts as a save in the background,
    * but for what INFO says of the last one. What comes of it is told by `done`,

@@ -452,20 +452,6 @@ export class Replication implements Replicator {
     this.#replicas.refuseUnfit();
   }
 
-  /** DEBUG REPLICATE: sends the arguments from an index on to replicas. */
-  replicateArguments(call: Call, first: number): void {
-    const { effects } = this.#server;
-    effects.forReplicas(() =>
-      effects.emit(
-        call.client.db,
-        Array.from({ length: call.argc - first }, (_, index) => ({
-          ptr: call.argPtr(first + index),
-          length: call.argLength(first + index),
-        })),
-      )
-    );
-  }
-
   /** Gives the history of the data another name: nobody can go on from it. */
   changeId(): void {
     this.output.begin();

@@ -1,6 +1,7 @@
 /** The two tiers in INFO, MEMORY, DEBUG and the metrics. */
 
 import { strict as assert } from "node:assert";
+import { infoFields } from "../../../src/admin/commands/info.ts";
 import { addOwnMetrics } from "../../../src/admin/prometheus/own_metrics.ts";
 import { MetricsText } from "../../../src/monitoring/metrics_text.ts";
 import {
@@ -105,7 +106,7 @@ Deno.test("the metrics of the tiers equal the fields of INFO", () =>
     await node.call("GET", "k0");
     const info = await memoryInfo(node);
     const text = new MetricsText();
-    addOwnMetrics(text, node.server!);
+    addOwnMetrics(text, node.server!, infoFields(node.server!, ["memory"]));
     const lines = text.toString().split("\n");
     for (
       const [metric, field] of [

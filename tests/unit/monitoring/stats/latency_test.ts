@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { summaryText } from "../../../../src/admin/commands/latency_doctor.ts";
 import { LatencyMonitor } from "../../../../src/monitoring/stats/latency.ts";
 
 Deno.test("only what reaches the threshold is noted, and nothing while it is 0", () => {
@@ -49,17 +50,13 @@ Deno.test("a summary has whole averages and a period of at least a second", () =
   const monitor = new LatencyMonitor();
   monitor.add("e", 10, 1000);
   assert.equal(
-    monitor.summary(monitor.events.get("e")!, 1000).periodSeconds,
-    1,
+    summaryText(monitor.events.get("e")!, 1000),
+    "spikes 1, one per 1.00 s; mean 10 ms (+/- 0), longest ever 10 ms.",
   );
   monitor.add("e", 15, 3000);
   monitor.add("e", 30, 4000);
-  assert.deepEqual(monitor.summary(monitor.events.get("e")!, 11000), {
-    samples: 3,
-    min: 10,
-    max: 30,
-    average: 18,
-    deviation: 7,
-    periodSeconds: 10,
-  });
+  assert.equal(
+    summaryText(monitor.events.get("e")!, 11000),
+    "spikes 3, one per 3.33 s; mean 18 ms (+/- 7), longest ever 30 ms.",
+  );
 });
