@@ -49,6 +49,10 @@ export interface AofFigures {
   readonly delayedSyncs: number;
 }
 
+function cannotOpen(name: string): string {
+  return `Can't open the append-only file ${name}`;
+}
+
 /** Opens, rotates and rewrites the files of the log. */
 export class Aof {
   readonly directory: AofDirectory;
@@ -181,19 +185,20 @@ export class Aof {
     const isNew = manifest.incr.length === 0;
     if (isNew) manifest = manifest.withIncr(directory.prefix);
     const { name } = manifest.incr.at(-1)!;
-    let file: IncrFile;
-    try {
-      file = IncrFile.append(core, files, directory.path(name), unchecked);
+    const file = directory.attempt(cannotOpen(name), () => {
+      const file = IncrFile.append(
+        core,
+        files,
+        directory.path(name),
+        unchecked,
+      );
       // The process that wrote it may have been killed before it had it synced.
       file.sync();
-    } catch (error) {
-      return this.#failOpen(name, error);
-    }
+      return file;
+    });
     if (manifest !== directory.manifest) directory.persist(manifest);
-    this.#earlierBytes = this.#sizeOf(manifest) - file.size;
-    this.#baseBytes = manifest.base === undefined
-      ? 0
-      : Math.max(0, directory.sizeOf(manifest.base.name));
+    this.#earlierBytes = this.#sizeOf(manifest.files) - file.size;
+    this.#baseBytes = this.#sizeOf(manifest.base ? [manifest.base] : []);
     this.writer.switchTo(file);
     this.#parts.effects.subscribe(this.writer);
     this.#target = "listed";
@@ -215,7 +220,7 @@ export class Aof {
     try {
       await this.#parts.startBase(this.#baseOptions(name)).done;
     } catch (error) {
-      this.#failOpen(name, error);
+      directory.fail(`${cannotOpen(name)}: ${fileErrorText(error)}`);
     }
     directory.persist(next);
   }
@@ -225,21 +230,12 @@ export class Aof {
     const { directory } = this;
     const next = manifest.withBase(directory.prefix, this.#suffix, 0);
     const { name } = next.base!;
-    try {
-      writeBase(this.#baseOptions(name));
-    } catch (error) {
-      return this.#failOpen(name, error);
-    }
+    directory.attempt(
+      cannotOpen(name),
+      () => writeBase(this.#baseOptions(name)),
+    );
     log.notice(`Creating AOF base file ${name} on server start`);
     return next;
-  }
-
-  #failOpen(name: string, error: unknown): never {
-    const message = `Can't open the append-only file ${name}: ${
-      fileErrorText(error)
-    }`;
-    this.#parts.log.warning(message);
-    throw new AofError(message);
   }
 
   get #suffix(): "rdb" | "aof" {
@@ -255,7 +251,7 @@ export class Aof {
     };
   }
 
-  #sizeOf({ files }: Manifest): number {
+  #sizeOf(files: Manifest["files"]): number {
     return files.reduce(
       (sum, { name }) => sum + Math.max(0, this.directory.sizeOf(name)),
       0,
@@ -275,9 +271,9 @@ export class Aof {
 
   /** The first rewrite turns it on. */
   #begin(): boolean {
-    const { log, isSnapshotBusy, isInTransaction } = this.#parts;
+    const { log, isSnapshotBusy } = this.#parts;
     this.#target = "temporary";
-    if (isSnapshotBusy() || isInTransaction()) {
+    if (this.#mustWait) {
       // The failures of an earlier log neither delay this one nor count against it.
       this.#isScheduled = this.#isLastRewriteOk = true;
       this.#limit.failures = 0;
@@ -334,7 +330,7 @@ export class Aof {
   /** BGREWRITEAOF */
   rewrite(): RewriteStart {
     if (this.isRewriting) return "running";
-    if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
+    if (this.#mustWait) {
       this.#isScheduled = true;
       // A rewrite that a client asks for does not wait because earlier ones failed.
       this.#limit.failures = 0;
@@ -346,24 +342,22 @@ export class Aof {
   /** Replaces the log, and the effects that it has yet to write, by a base. It blocks meanwhile. */
   compact(): void {
     const { directory, writer } = this;
-    const { isInTransaction, isSnapshotBusy } = this.#parts;
-    if (this.#target !== "listed" || isSnapshotBusy() || isInTransaction()) {
-      return;
-    }
+    if (this.#target !== "listed" || this.#mustWait) return;
     this.postponeRewrite();
     this.#parts.effects.close();
-    const optionsOf = (name: string): BaseOptions => this.#baseOptions(name);
     const file = writeCompacted(
       this.#parts,
       directory,
       this.#suffix,
-      optionsOf,
+      (name) => this.#baseOptions(name),
     );
     if (file === undefined) return;
     writer.discard();
     writer.switchTo(file);
     writer.forgetErrors();
-    this.#baseBytes = this.#earlierBytes = this.#sizeOf(directory.manifest);
+    this.#baseBytes = this.#earlierBytes = this.#sizeOf(
+      directory.manifest.files,
+    );
     this.#isScheduled = false;
     this.#isLastRewriteOk = true;
     this.#limit.failures = 0;
@@ -380,12 +374,14 @@ export class Aof {
     this.writer.cron();
     // A rewrite in the background needs the space of the old log and a new one.
     if (this.writer.space?.isLacking) return;
-    if (this.isRewriting || this.#parts.isSnapshotBusy()) return;
-    // A script that has been suspended is half done, and may be taken back.
-    if (this.#parts.isInTransaction()) return;
-    if (this.#isScheduled) {
-      if (!this.#isLimited()) this.#startRewrite();
-    } else if (this.#isGrown() && !this.#isLimited()) this.#startRewrite();
+    if (this.isRewriting || this.#mustWait) return;
+    const isDue = this.#isScheduled || this.#isGrown();
+    if (isDue && !this.#isLimited()) this.#startRewrite();
+  }
+
+  /** A script that has been suspended is half done, and may be taken back. */
+  get #mustWait(): boolean {
+    return this.#parts.isSnapshotBusy() || this.#parts.isInTransaction();
   }
 
   #isGrown(): boolean {
@@ -421,7 +417,7 @@ export class Aof {
     const begin = (): void => {
       if (this.#preparation !== preparation) return;
       this.#preparation = undefined;
-      if (this.#parts.isSnapshotBusy() || this.#parts.isInTransaction()) {
+      if (this.#mustWait) {
         this.#isScheduled = true;
       } else if (!this.#beginRewrite()) this.#parts.onRewriteEnd(false);
     };
@@ -480,12 +476,10 @@ export class Aof {
     if (!isInBackground) writer.endFile();
     const manifest = directory.manifest.withIncr(directory.prefix);
     const name = isTemporary ? this.#temporaryName : manifest.incr.at(-1)!.name;
-    let file: IncrFile;
-    try {
-      file = IncrFile.create(core, files, directory.path(name));
-    } catch (error) {
-      return this.#failOpen(name, error);
-    }
+    const file = directory.attempt(
+      cannotOpen(name),
+      () => IncrFile.create(core, files, directory.path(name)),
+    );
     const onReady = (): void => {
       if (!isTemporary) this.#earlierBytes = this.currentBytes;
       log.notice(`Creating AOF incr file ${name} on background rewrite`);
@@ -498,7 +492,6 @@ export class Aof {
         file,
         manifest,
         onReady,
-        warn: (message) => log.warning(message),
       });
     } else {
       try {
@@ -578,9 +571,7 @@ export class Aof {
     if (isOn) {
       const { base } = manifest;
       this.#target = "listed";
-      this.#earlierBytes = base === undefined
-        ? 0
-        : Math.max(0, directory.sizeOf(base.name));
+      this.#earlierBytes = this.#sizeOf(base ? [base] : []);
       this.#baseBytes = base === undefined ? 0 : this.currentBytes;
     }
     await settled;

@@ -1,13 +1,8 @@
 /** The options and the parts of the server that the append-only file depends on. */
 
-import type { Clock, Files } from "../../base/interfaces.ts";
-import type { Core } from "../../core/mod.ts";
-import type { Confirmations, Effects } from "../../effects/mod.ts";
-import type { ReplicationPosition } from "../rdb/bytes.ts";
-import type { Watermark } from "../watermark.ts";
-import type { AofLog, DirectorySettings } from "./directory.ts";
-import type { PositionSources } from "./position_notes.ts";
-import type { WriterSettings } from "./writer_parts.ts";
+import type { Effects } from "../../effects/mod.ts";
+import type { DirectorySettings } from "./directory.ts";
+import type { WriterParts, WriterSettings } from "./writer_parts.ts";
 
 /** The options it obeys; read whenever they matter. */
 export interface AofSettings extends DirectorySettings, WriterSettings {
@@ -37,15 +32,10 @@ export interface BaseFile {
 }
 
 /** The parts of the server that the append-only file uses. */
-export interface AofParts extends Pick<PositionSources, "annotator"> {
-  readonly core: Core;
-  readonly files: Files;
-  readonly clock: Clock;
-  readonly log: AofLog;
+export interface AofParts
+  extends Omit<WriterParts, "isBackgroundBusy" | "onMissed"> {
   readonly settings: AofSettings;
   readonly effects: Effects;
-  readonly confirmations: Confirmations;
-  readonly watermark: Watermark;
   /** Whether it has a base of its own; else a store has what is before the log. */
   readonly hasBase: boolean;
   /** Begins to write all data to a file, in the background. Throws `FileError`, `OutOfMemory`. */
@@ -56,25 +46,10 @@ export interface AofParts extends Pick<PositionSources, "annotator"> {
   isSnapshotBusy(): boolean;
   /** Whether a transaction or a script is being executed. */
   isInTransaction(): boolean;
-  /** Where replication stands between turns; undefined where that is of no use later. */
-  position(): ReplicationPosition | undefined;
-  /** Called when `problem` tells something else. */
-  onProblem(): void;
-  /** Called when the writer begins or ceases to hold writers. */
-  onHoldChange(): void;
   /** A base is on the disk, and the log has everything since. */
   onBase(): void;
   /** The log lacks some effects. */
   onGap(): void;
-  /** The file that effects go to was deleted or replaced. */
-  onUnlinked(): void;
   /** A rewrite has ended, well or not, or has failed before its base was begun. */
   onRewriteEnd(hasBegun: boolean): void;
-  noteLatency(event: string, ms: number): void;
-  /** The commands that the server has executed. */
-  commandCount(): number;
-  /** See {@linkcode WriterParts.outlivesFullDisk}. */
-  readonly outlivesFullDisk?: boolean;
-  /** Ends the process. */
-  fatal(message: string): void;
 }

@@ -60,20 +60,6 @@ interface Damaged {
   readonly lostCommands: number;
 }
 
-/** Makes a callback that takes offsets in a file, and prints the progress now and then. */
-function progressPrinter(
-  path: string,
-  size: number,
-  print: (line: string) => void,
-): (offset: number) => void {
-  let next = PROGRESS_BYTES;
-  return (offset) => {
-    if (offset < next) return;
-    next = offset + PROGRESS_BYTES;
-    print(`${path}: ${Math.floor(offset / size * 100)} %`);
-  };
-}
-
 /** Checks and repairs the files that `aikv-check` is given. */
 export class AofChecker {
   readonly #core: Core;
@@ -128,11 +114,8 @@ export class AofChecker {
 
   #checkManifest(path: string): boolean {
     const { print } = this.#options;
-    const manifest = Manifest.parse(this.#files.readFile(path));
-    const directory = path.slice(0, path.lastIndexOf("/") + 1);
-    for (const file of manifest.files) {
-      const isLast = !this.#isFollowed(directory + file.name, path);
-      if (!this.#checkFile(directory + file.name, isLast)) return false;
+    for (const file of this.#listedBy(path)) {
+      if (!this.#checkFile(file, !this.#isFollowed(file, path))) return false;
     }
     print("All AOF files and manifest are valid");
     return true;
@@ -149,7 +132,12 @@ export class AofChecker {
       print(`${path} is empty`);
       return true;
     }
-    const progress = progressPrinter(path, size, print);
+    let nextOffset = PROGRESS_BYTES;
+    const progress = (offset: number): void => {
+      if (offset < nextOffset) return;
+      nextOffset = offset + PROGRESS_BYTES;
+      print(`${path}: ${Math.floor(offset / size * 100)} %`);
+    };
     const start = startOfFile(this.#files, path, SIGNATURE_BYTES);
     const offset = isRdb(start) ? this.#checkRdb(path, progress) : 0;
     const surveyor = new Surveyor(this.#core, this.#files, path, progress);
@@ -261,12 +249,17 @@ export class AofChecker {
     writeRepairMark(this.#files, logMarkPath(prefix), reason);
   }
 
+  /** The paths of the files that a manifest has loaded. */
+  #listedBy(manifestPath: string): string[] {
+    const directory = manifestPath.slice(0, manifestPath.lastIndexOf("/") + 1);
+    return Manifest.parse(this.#files.readFile(manifestPath)).files
+      .map(({ name }) => directory + name);
+  }
+
   /** Whether a manifest lists a file with data after this one. */
   #isFollowed(path: string, manifestPath: string): boolean {
     if (this.#files.stat(manifestPath) === null) return false;
-    const directory = path.slice(0, path.lastIndexOf("/") + 1);
-    const paths = Manifest.parse(this.#files.readFile(manifestPath)).files
-      .map(({ name }) => directory + name);
+    const paths = this.#listedBy(manifestPath);
     // One that was begun, and never written to, changes nothing.
     return paths.slice(paths.indexOf(path) + 1)
       .some((later) => this.#files.stat(later)?.sizeBytes !== 0);
@@ -281,19 +274,11 @@ export class AofChecker {
       );
     this.#mark(path, isTailOnly);
     const omissions: Omission[] = [
-      ...holes.map((hole) => ({ ...hole, isChecksum: false })),
+      ...holes,
       ...unverified.map((line) => ({ ...line, isChecksum: true })),
       ...damages.filter(({ reason }) => reason !== "badChecksum")
-        .map(({ from, to }) => ({
-          offset: from,
-          bytes: to - from,
-          isChecksum: false,
-        })),
-      {
-        offset: writtenBytes,
-        bytes: size - writtenBytes,
-        isChecksum: false,
-      },
+        .map(({ from, to }) => ({ offset: from, bytes: to - from })),
+      { offset: writtenBytes, bytes: size - writtenBytes },
     ];
     leaveOut(this.#files, path, omissions);
     const bytes = omissions.reduce((sum, each) => sum + each.bytes, 0);
@@ -309,10 +294,8 @@ export class AofChecker {
     const holes = survey.holes.filter(({ offset }) => offset < validBytes);
     this.#mark(path, holes.length === 0);
     if (holes.length > 0) {
-      leaveOut(this.#files, path, [
-        ...holes.map((hole) => ({ ...hole, isChecksum: false })),
-        { offset: validBytes, bytes: size - validBytes, isChecksum: false },
-      ]);
+      const tail = { offset: validBytes, bytes: size - validBytes };
+      leaveOut(this.#files, path, [...holes, tail]);
       const bytes = holes.reduce((sum, hole) => sum + hole.bytes, 0);
       print(`Successfully removed ${bytes} zero bytes from ${path}`);
     } else this.#files.truncate(path, validBytes);

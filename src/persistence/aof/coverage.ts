@@ -12,7 +12,7 @@ import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { directoryOf } from "../../base/path.ts";
 import { Xxh32 } from "../rdb/xxh32.ts";
-import type { AofDirectory, AofLog } from "./directory.ts";
+import type { AofDirectory } from "./directory.ts";
 
 /** An RDB file begins with the time of its creation, and ends with its checksum. */
 const SAMPLE_BYTES = 4096;
@@ -52,11 +52,9 @@ function fingerprintOf(files: Files, path: string): string {
 /** Reads and writes the records. A failed write is logged, and the next start asks the operator. */
 export class Coverage {
   readonly #directory: AofDirectory;
-  readonly #log: AofLog;
 
-  constructor(directory: AofDirectory, log: AofLog) {
+  constructor(directory: AofDirectory) {
     this.#directory = directory;
-    this.#log = log;
   }
 
   get #folder(): string {
@@ -132,7 +130,7 @@ export class Coverage {
 
   #warn(path: string, error: unknown): void {
     if (!(error instanceof FileError)) throw error;
-    this.#log.warning(
+    this.#directory.log.warning(
       `Cannot record in ${this.#folder} that ${path} is this server's own: ${error.message}`,
     );
   }

@@ -3,6 +3,7 @@
 import { assert } from "../../base/assert.ts";
 import { FileError, fileErrorText } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
+import type { MessageLog } from "../../monitoring/log/log.ts";
 import { Manifest, ManifestError } from "./manifest.ts";
 import {
   makeDurableDirectory,
@@ -11,12 +12,7 @@ import {
 } from "../../base/replace_file.ts";
 
 /** Where to write lines for people. */
-export interface AofLog {
-  debug(message: string): void;
-  verbose(message: string): void;
-  notice(message: string): void;
-  warning(message: string): void;
-}
+export type AofLog = Pick<MessageLog, "debug" | "notice" | "warning">;
 
 /** The options it obeys; read whenever they matter. */
 export interface DirectorySettings {
@@ -49,7 +45,7 @@ export function lockName(prefix: string): string {
 /** Locks, lists, renames and deletes the files of one log. */
 export class AofDirectory {
   readonly files: Files;
-  readonly #log: AofLog;
+  readonly log: AofLog;
   readonly #settings: DirectorySettings;
   /** As it is on the disk. */
   manifest = new Manifest();
@@ -61,7 +57,7 @@ export class AofDirectory {
 
   constructor(parts: DirectoryParts) {
     this.files = parts.files;
-    this.#log = parts.log;
+    this.log = parts.log;
     this.#settings = parts.settings;
   }
 
@@ -105,7 +101,7 @@ export class AofDirectory {
       isFree = file.tryLock();
     } catch (error) {
       // Such as a network's file system without locks, or a full one.
-      this.#log.warning(
+      this.log.warning(
         `Cannot lock ${path}; make sure that no other server uses these files: ${
           fileErrorText(error)
         }`,
@@ -113,7 +109,7 @@ export class AofDirectory {
     }
     if (!isFree) {
       file?.close();
-      this.#fail(
+      this.fail(
         `The append-only file ${this.prefix} in ${this.#settings.appenddirname} is in use by another server. Give each server its own 'dir', 'appenddirname' or 'appendfilename'.`,
       );
     }
@@ -163,43 +159,47 @@ export class AofDirectory {
     this.manifest = new Manifest();
     const { appenddirname } = this.#settings;
     if (!this.#isDirectory(appenddirname)) {
-      this.#log.debug(`The AOF directory ${appenddirname} doesn't exist`);
+      this.log.debug(`The AOF directory ${appenddirname} doesn't exist`);
     } else if (this.files.stat(this.#manifestPath) === null) {
-      this.#log.debug(
+      this.log.debug(
         `The AOF manifest file ${this.prefix}.manifest doesn't exist`,
       );
     } else this.manifest = this.#read();
   }
 
   #read(): Manifest {
-    let bytes: Uint8Array;
-    try {
-      bytes = this.files.readFile(this.#manifestPath);
-    } catch (error) {
-      return this.#fail(
-        `Cannot read the AOF manifest ${this.#manifestPath}: ${
-          fileErrorText(error)
-        }`,
-      );
-    }
+    const bytes = this.attempt(
+      `Cannot read the AOF manifest ${this.#manifestPath}`,
+      () => this.files.readFile(this.#manifestPath),
+    );
     try {
       return Manifest.parse(bytes);
     } catch (error) {
       if (!(error instanceof ManifestError)) throw error;
-      this.#log.warning("*** FATAL AOF MANIFEST FILE ERROR ***");
+      this.log.warning("*** FATAL AOF MANIFEST FILE ERROR ***");
       if (error.lineNumber > 0) {
-        this.#log.warning(
+        this.log.warning(
           `Reading the manifest file, at line ${error.lineNumber}`,
         );
-        this.#log.warning(`>>> '${error.line}'`);
+        this.log.warning(`>>> '${error.line}'`);
       }
-      return this.#fail(error.message);
+      return this.fail(error.message);
     }
   }
 
-  #fail(message: string): never {
-    this.#log.warning(message);
+  /** Logs the message, and throws it as an `AofError`. */
+  fail(message: string): never {
+    this.log.warning(message);
     throw new AofError(message);
+  }
+
+  /** Runs an operation on files. If that throws, it fails with the problem and its cause. */
+  attempt<Result>(problem: string, operation: () => Result): Result {
+    try {
+      return operation();
+    } catch (error) {
+      this.fail(`${problem}: ${fileErrorText(error)}`);
+    }
   }
 
   #isDirectory(path: string): boolean {
@@ -240,17 +240,13 @@ export class AofDirectory {
     const { appendfilename, appenddirname } = this.#settings;
     this.make();
     this.persist(Manifest.ofSingleFile(appendfilename));
-    try {
+    const problem =
+      `Cannot move the single-file AOF ${appendfilename} to ${appenddirname}`;
+    this.attempt(problem, () => {
       this.files.rename(appendfilename, this.path(appendfilename));
       this.files.syncDirectory(appenddirname);
-    } catch (error) {
-      this.#fail(
-        `Cannot move the single-file AOF ${appendfilename} to ${appenddirname}: ${
-          fileErrorText(error)
-        }`,
-      );
-    }
-    this.#log.notice(
+    });
+    this.log.notice(
       `Moved the single-file AOF ${appendfilename} to ${appenddirname}, with a manifest.`,
     );
   }
@@ -298,7 +294,7 @@ export class AofDirectory {
   ): void {
     const { appenddirname } = this.#settings;
     const start = `${this.prefix}.`;
-    try {
+    this.attempt(`Cannot set aside the AOF files in ${appenddirname}`, () => {
       const names = select(
         this.files.readDirectory(appenddirname).filter((name) =>
           name.startsWith(start) && LOG_SUFFIX.test(name.slice(start.length))
@@ -315,18 +311,12 @@ export class AofDirectory {
         this.files.rename(this.path(name), this.path(name + suffix));
       }
       this.files.syncDirectory(appenddirname);
-      this.#log.warning(
+      this.log.warning(
         `The AOF manifest ${this.#manifestPath} ${reason}, so these files are not loaded, and were renamed to *${suffix}: ${
           names.join(", ")
         }`,
       );
-    } catch (error) {
-      this.#fail(
-        `Cannot set aside the AOF files in ${appenddirname}: ${
-          fileErrorText(error)
-        }`,
-      );
-    }
+    });
   }
 
   /** Makes the directory, if it is not there. Throws `AofError`. */
@@ -336,7 +326,7 @@ export class AofDirectory {
     try {
       makeDurableDirectory(this.files, appenddirname);
     } catch (error) {
-      this.#fail(
+      this.fail(
         `Can't open or create append-only dir ${appenddirname}: ${
           fileErrorText(error)
         }. Set 'dir' to a writable directory, or 'save ""' to keep the data in memory only.`,
@@ -346,18 +336,12 @@ export class AofDirectory {
 
   /** Replaces the manifest on the disk at once; it counts from then on. Throws `AofError`. */
   persist(manifest: Manifest): void {
-    const temporary = this.path(`temp-${this.prefix}.manifest`);
-    try {
-      replaceFile(this.files, this.#manifestPath, manifest.format(), {
-        path: temporary,
-      });
-    } catch (error) {
-      this.#fail(
-        `Can't replace the AOF manifest file ${this.#manifestPath}: ${
-          fileErrorText(error)
-        }`,
-      );
-    }
+    const path = this.#manifestPath;
+    const temporary = { path: this.path(`temp-${this.prefix}.manifest`) };
+    this.attempt(
+      `Can't replace the AOF manifest file ${path}`,
+      () => replaceFile(this.files, path, manifest.format(), temporary),
+    );
     this.manifest = manifest;
   }
 
@@ -376,7 +360,7 @@ export class AofDirectory {
         this.#settings.appenddirname,
       );
     } catch (error) {
-      this.#fail(
+      this.fail(
         `Cannot write the new AOF manifest ${path}: ${fileErrorText(error)}`,
       );
     }
@@ -418,11 +402,10 @@ export class AofDirectory {
 
   /** Deletes what is superseded. That it fails does no harm: it is logged, and tried again. */
   removeHistory(): void {
-    const { history } = this.manifest;
-    if (this.#settings.aofDisableAutoGc || history.length === 0) return;
-    this.#assertSuperseded();
+    const history = this.#historyToRemove();
+    if (history.length === 0) return;
     for (const { name } of history) {
-      this.#log.notice(`Removing the history file ${name} in the background`);
+      this.log.notice(`Removing the history file ${name} in the background`);
       this.remove(this.path(name));
     }
     try {
@@ -432,8 +415,11 @@ export class AofDirectory {
     }
   }
 
-  #assertSuperseded(): void {
+  #historyToRemove(): Manifest["history"] {
+    const { history } = this.manifest;
+    if (this.#settings.aofDisableAutoGc || history.length === 0) return [];
     assert(!this.hasUnreadData, "an AOF is deleted that was never loaded");
+    return history;
   }
 
   /**
@@ -441,14 +427,10 @@ export class AofDirectory {
    * because the next one prepares its manifest under the same name.
    */
   async removeHistoryInBackground(isAborted: () => boolean): Promise<void> {
-    if (isAborted()) return;
+    if (isAborted() || this.#historyToRemove().length === 0) return;
     const { manifest } = this;
-    if (this.#settings.aofDisableAutoGc || manifest.history.length === 0) {
-      return;
-    }
-    this.#assertSuperseded();
     for (const { name } of manifest.history) {
-      this.#log.notice(`Removing the history file ${name} in the background`);
+      this.log.notice(`Removing the history file ${name} in the background`);
       await this.#removeInBackground(this.path(name));
       if (isAborted()) return;
     }
@@ -459,7 +441,7 @@ export class AofDirectory {
       if (this.manifest === manifest && !isAborted()) await this.activate(next);
     } catch (error) {
       if (error instanceof AofError) return;
-      this.#log.warning(
+      this.log.warning(
         `Cannot remove deleted files from the AOF manifest: ${
           fileErrorText(error)
         }`,
@@ -485,6 +467,6 @@ export class AofDirectory {
 
   #noteNotRemoved(path: string, error: unknown): void {
     if ((error as { code?: string }).code === "ENOENT") return;
-    this.#log.warning(`Unable to remove ${path}: ${fileErrorText(error)}`);
+    this.log.warning(`Unable to remove ${path}: ${fileErrorText(error)}`);
   }
 }

@@ -6,7 +6,6 @@ import type { Core } from "../../core/mod.ts";
 import { isRdb, SIGNATURE_BYTES } from "../rdb/signature.ts";
 import { parsePredecessorsLine } from "./annotation.ts";
 import type { AofDirectory, AofLog } from "./directory.ts";
-import { AofError } from "./directory.ts";
 import type { Unchecked } from "./incr_file.ts";
 import {
   type LogEnd,
@@ -106,7 +105,11 @@ class Loader {
 
   *run(): Generator<number, LoadResult> {
     const { directory } = this.#parts;
-    const total = this.#total();
+    for (const { name } of directory.manifest.files) {
+      if (directory.exists(name)) continue;
+      this.#fail(`The AOF file ${name} is missing: No such file or directory`);
+    }
+    const total = sizeToLoad(directory);
     if (total > 0) { while (!(yield* this.#loadFiles())); }
     return {
       isEmpty: directory.manifest.isEmpty || total === 0,
@@ -117,15 +120,6 @@ class Loader {
       unchecked: this.#unchecked,
       position: this.#position,
     };
-  }
-
-  #total(): number {
-    const { directory } = this.#parts;
-    for (const { name } of directory.manifest.files) {
-      if (directory.exists(name)) continue;
-      this.#fail(`The AOF file ${name} is missing: No such file or directory`);
-    }
-    return sizeToLoad(directory);
   }
 
   /** False if all is to be loaded once more, after a file has been cut off. */
@@ -202,11 +196,9 @@ class Loader {
   }
 
   #opening<Result>(name: string, open: (path: string) => Result): Result {
-    try {
-      return open(this.#parts.directory.path(name));
-    } catch (error) {
-      this.#fail(`Cannot read the AOF file ${name}: ${fileErrorText(error)}`);
-    }
+    const { directory } = this.#parts;
+    const problem = `Cannot read the AOF file ${name}`;
+    return directory.attempt(problem, () => open(directory.path(name)));
   }
 
   /** Loads an RDB at the start of the file; where the commands begin. */
@@ -279,9 +271,7 @@ class Loader {
       ? this.#parts.hasBasePosition?.()
       : this.#position !== undefined;
     // A file without any checksum may be all that a Redis has appended.
-    if (end.positionedBytes === 0 && !isPositioned) {
-      return false;
-    }
+    if (end.positionedBytes === 0 && !isPositioned) return false;
     const { base } = directory.manifest;
     // Only AiKv writes the log of an LSM store, which has no base to sign it.
     const isOwn = isSigned() || !base && this.#parts.hasBasePosition?.();
@@ -380,8 +370,7 @@ class Loader {
   }
 
   #fail(message: string): never {
-    this.#parts.log.warning(message);
-    throw new AofError(message);
+    this.#parts.directory.fail(message);
   }
 
   /** Fails unless the operator allows that. All is loaded once more, as a part of the tail may have run. */
@@ -395,18 +384,11 @@ class Loader {
     }
     let kept = `${name}.corrupt`;
     while (directory.exists(kept)) kept += "~";
-    try {
-      moveTail(
-        directory.files,
-        directory.path(name),
-        validBytes,
-        directory.path(kept),
-      );
-    } catch (error) {
-      this.#fail(
-        `Error truncating the AOF file ${name}: ${fileErrorText(error)}`,
-      );
-    }
+    const path = directory.path(name);
+    directory.attempt(
+      `Error truncating the AOF file ${name}`,
+      () => moveTail(directory.files, path, validBytes, directory.path(kept)),
+    );
     log.warning(
       `Moved a corrupt AOF file tail of ${bytes} bytes to ${kept}. The AOF file ${name} is loaded anyway because aof-load-corrupt-tail-max-size is enabled.`,
     );
@@ -443,13 +425,10 @@ class Loader {
     if (!isLast) {
       this.#fail("Cannot repair the AOF: more files follow the truncated one");
     }
-    try {
-      directory.files.truncate(directory.path(name), validBytes);
-    } catch (error) {
-      this.#fail(
-        `Error truncating the AOF file ${name}: ${fileErrorText(error)}`,
-      );
-    }
+    directory.attempt(
+      `Error truncating the AOF file ${name}`,
+      () => directory.files.truncate(directory.path(name), validBytes),
+    );
     this.#noteTruncated(bytes - validBytes, why);
     log.warning(
       `Loaded ${name} without its incomplete end, as aof-load-truncated allows`,

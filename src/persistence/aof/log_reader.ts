@@ -115,6 +115,17 @@ const HASH = 0x23;
 export class LogReader {
   /** Is given each annotation, after the commands before it have run. */
   onAnnotation: (line: string) => void = () => {};
+  /**
+   * Zeros that were passed over. Where a disk is full, Redis and older AiKv cut
+   * off what a write has left, but write on where it had ended: nothing was ever
+   * in between. Only zeros from the end of a command to the start of another are
+   * taken for that, and a checksum behind them must agree.
+   */
+  readonly holes: Stretch[] = [];
+  /** The line of the checksum that was not verified. */
+  unverified: Stretch | undefined = undefined;
+  /** The last step stopped early, for the server to do something else first: the block has more to run. */
+  isInterrupted = false;
   readonly #core: Core;
   readonly #file: ReadableFile;
   readonly #runner: LogRunner;
@@ -126,8 +137,6 @@ export class LogReader {
   /** Offset in the file of the first unread byte. */
   #offset: number;
   #isAtEnd = false;
-  /** The last run stopped early: the block has more to run. */
-  #hasRest = false;
   #crc = 0;
   #uncheckedBytes = 0;
   /** Offset behind the last checksum. */
@@ -136,8 +145,6 @@ export class LogReader {
   #holeOffset = -1;
   /** Reading began in the midst of what a checksum guards. */
   #isResumed: boolean;
-  #unverified: Stretch | undefined = undefined;
-  readonly #holes: Stretch[] = [];
   /** The last position that the log tells, and up to which offset it holds. */
   #position: LogPosition = "unchanged";
   #positionEnd: number;
@@ -163,26 +170,6 @@ export class LogReader {
     this.#positionEnd = offset;
   }
 
-  /**
-   * Zeros that were passed over. Where a disk is full, Redis and older AiKv cut
-   * off what a write has left, but write on where it had ended: nothing was ever
-   * in between. Only zeros from the end of a command to the start of another are
-   * taken for that, and a checksum behind them must agree.
-   */
-  get holes(): readonly Stretch[] {
-    return this.#holes;
-  }
-
-  /** The line of the checksum that was not verified. */
-  get unverified(): Stretch | undefined {
-    return this.#unverified;
-  }
-
-  /** Whether the last step stopped early, for the server to do something else first. */
-  get isInterrupted(): boolean {
-    return this.#hasRest;
-  }
-
   /** Offset of what is not run yet. */
   get offset(): number {
     return this.#offset;
@@ -194,8 +181,8 @@ export class LogReader {
   step(): LogEnd | undefined {
     if (this.#runner.isWaiting) return undefined;
     this.#shrink();
-    if (!this.#hasRest && !this.#fill()) return this.#end("outOfMemory");
-    this.#hasRest = false;
+    if (!this.isInterrupted && !this.#fill()) return this.#end("outOfMemory");
+    this.isInterrupted = false;
     const runner = this.#runner;
     for (;;) {
       if (this.#holeOffset >= 0) {
@@ -211,7 +198,7 @@ export class LogReader {
           return this.#isAtEnd ? this.#endOfFile() : undefined;
         case "waiting":
         case "grown":
-          this.#hasRest = true;
+          this.isInterrupted = true;
           return undefined;
         case "annotation": {
           const end = this.#annotation();
@@ -245,7 +232,7 @@ export class LogReader {
 
   #endHole(): void {
     const offset = this.#holeOffset;
-    this.#holes.push({ offset, bytes: this.#offset - offset });
+    this.holes.push({ offset, bytes: this.#offset - offset });
     this.#holeOffset = -1;
   }
 
@@ -332,7 +319,7 @@ export class LogReader {
     }
     if (this.#isResumed) {
       this.#isResumed = false;
-      this.#unverified = { offset: this.#offset, bytes: length };
+      this.unverified = { offset: this.#offset, bytes: length };
     } else if (
       (checksum.bytes !== 0 || checksum.crc !== 0) &&
       (checksum.bytes !== this.#uncheckedBytes ||
@@ -359,7 +346,7 @@ export class LogReader {
     // Commands behind a hole were acknowledged: they are not to be cut off unasked.
     const isAtEnd = this.#length === lineBytes &&
       this.#file.read(new Uint8Array(1)) === 0 &&
-      !this.#holes.some(({ offset }) => offset >= this.#checkedOffset);
+      !this.holes.some(({ offset }) => offset >= this.#checkedOffset);
     return {
       ...this.#end("badChecksum"),
       validBytes: this.#checkedOffset,

@@ -92,21 +92,17 @@ export class Manifest {
   #next(last: number, prefix: string, suffix: string): number {
     const names = new Set(this.files.map(({ name }) => name));
     let sequence = last + 1;
-    while (names.has(`${prefix}${sequence}${suffix}`)) sequence++;
+    while (names.has(`${prefix}.${sequence}.${suffix}`)) sequence++;
     return sequence;
   }
 
   /** With a new file to be written, behind all others. */
   withIncr(prefix: string): Manifest {
-    const sequence = this.#next(this.incrSequence, `${prefix}.`, ".incr.aof");
-    const file: AofFile = {
-      name: `${prefix}.${sequence}.incr.aof`,
-      sequence,
-      type: "i",
-    };
+    const sequence = this.#next(this.incrSequence, prefix, "incr.aof");
+    const name = `${prefix}.${sequence}.incr.aof`;
     return new Manifest({
       ...this,
-      incr: [...this.incr, file],
+      incr: [...this.incr, { name, sequence, type: "i" }],
       incrSequence: sequence,
     });
   }
@@ -116,28 +112,15 @@ export class Manifest {
    * last `kept`, which become history.
    */
   withBase(prefix: string, suffix: "rdb" | "aof", kept: number): Manifest {
-    const sequence = this.#next(
-      this.baseSequence,
-      `${prefix}.`,
-      `.base.${suffix}`,
-    );
-    const first = this.incr.length - kept;
+    const sequence = this.#next(this.baseSequence, prefix, `base.${suffix}`);
+    const name = `${prefix}.${sequence}.base.${suffix}`;
     const old = this.base === undefined ? [] : [toHistory(this.base)];
     return new Manifest({
       ...this,
-      base: {
-        name: `${prefix}.${sequence}.base.${suffix}`,
-        sequence,
-        type: "b",
-      },
-      history: [
-        ...this.incr.slice(0, first).map(toHistory),
-        ...old,
-        ...this.history,
-      ],
-      incr: this.incr.slice(first),
+      base: { name, sequence, type: "b" },
+      history: [...old, ...this.history],
       baseSequence: sequence,
-    });
+    }).withoutBase(kept);
   }
 
   /** Without the files before the last `kept`, which become history: something else has what they held. */
@@ -181,21 +164,36 @@ function formatLine({ name, sequence, type }: AofFile): string {
 
 function parseManifest(text: string): Manifest {
   if (text === "") throw new ManifestError("Found an empty AOF manifest");
-  let manifest = new Manifest();
+  let base: AofFile | undefined = undefined;
+  const history: AofFile[] = [];
+  const incr: AofFile[] = [];
+  let incrSequence = 0;
   for (const [index, line] of text.split(/(?<=\n)/).entries()) {
     if (line.startsWith("#")) continue;
-    const fail = (message: string) => {
+    const fail = (message: string): never => {
       throw new ManifestError(message, index + 1, line.trim());
     };
     if (line.length > LINE_BYTES_MAX || !line.endsWith("\n")) {
-      throw new ManifestError(
-        "The AOF manifest file contains too long line",
-        0,
-      );
+      throw new ManifestError("The AOF manifest file contains too long line");
     }
     const file = parseLine(line, fail);
-    manifest = added(manifest, file, fail);
+    if (file.type === "h") history.push(file);
+    else if (file.type === "b") {
+      if (base !== undefined) fail("Found duplicate base file information");
+      base = file;
+    } else if (file.sequence > incrSequence) {
+      incr.push(file);
+      incrSequence = file.sequence;
+    } else fail("Found a non-monotonic sequence number");
   }
+  const baseSequence = base?.sequence ?? 0;
+  const manifest = new Manifest({
+    base,
+    history,
+    incr,
+    baseSequence,
+    incrSequence,
+  });
   checkHistory(manifest);
   return manifest;
 }
@@ -216,7 +214,7 @@ function checkHistory({ base, history, incr }: Manifest): void {
   );
 }
 
-function parseLine(line: string, fail: (message: string) => void): AofFile {
+function parseLine(line: string, fail: (message: string) => never): AofFile {
   const words = splitArguments(trimAscii(line));
   const invalid = "Invalid AOF manifest file format";
   if (words === null || words.length < 6 || words.length % 2 !== 0) {
@@ -225,9 +223,9 @@ function parseLine(line: string, fail: (message: string) => void): AofFile {
   let name = "";
   let sequence = 0;
   let type = "";
-  for (let i = 0; i < words!.length; i += 2) {
-    const value = words![i + 1];
-    const key = lowerCase(words![i]);
+  for (let i = 0; i < words.length; i += 2) {
+    const value = words[i + 1];
+    const key = lowerCase(words[i]);
     if (key === "file") {
       name = decodeText(value) ?? "";
       if (/[/\\]/.test(name)) fail("A file name must not include a directory");
@@ -238,37 +236,5 @@ function parseLine(line: string, fail: (message: string) => void): AofFile {
   if (type !== "b" && type !== "h" && type !== "i") {
     fail("Unknown AOF file type");
   }
-  return { name, sequence, type: type as AofFileType };
-}
-
-function added(
-  manifest: Manifest,
-  file: AofFile,
-  fail: (message: string) => void,
-): Manifest {
-  switch (file.type) {
-    case "b":
-      if (manifest.base !== undefined) {
-        fail("Found duplicate base file information");
-      }
-      return new Manifest({
-        ...manifest,
-        base: file,
-        baseSequence: file.sequence,
-      });
-    case "h":
-      return new Manifest({
-        ...manifest,
-        history: [...manifest.history, file],
-      });
-    case "i":
-      if (file.sequence <= manifest.incrSequence) {
-        fail("Found a non-monotonic sequence number");
-      }
-      return new Manifest({
-        ...manifest,
-        incr: [...manifest.incr, file],
-        incrSequence: file.sequence,
-      });
-  }
+  return { name, sequence, type };
 }

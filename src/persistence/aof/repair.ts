@@ -10,7 +10,7 @@ const COPY_BYTES = 1024 * 1024;
 
 /** A range to be left out; where a checksum was, the next one begins anew. */
 export interface Omission extends Stretch {
-  readonly isChecksum: boolean;
+  readonly isChecksum?: boolean;
 }
 
 /**
@@ -42,12 +42,7 @@ export function moveTail(
   offset: number,
   target: string,
 ): void {
-  leaveOut(
-    files,
-    path,
-    [{ offset: 0, bytes: offset, isChecksum: false }],
-    target,
-  );
+  leaveOut(files, path, [{ offset: 0, bytes: offset }], target);
   files.truncate(path, offset);
 }
 

@@ -9,7 +9,7 @@
 import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
 import { replaceFile } from "../../base/replace_file.ts";
-import type { AofDirectory, AofLog } from "./directory.ts";
+import type { AofDirectory } from "./directory.ts";
 
 /** `stopped`: no snapshot has been saved since. `superseded`: one has. */
 type Status = "stopped" | "superseded";
@@ -17,11 +17,9 @@ type Status = "stopped" | "superseded";
 /** Reads and writes the note. Without one, the append-only file takes precedence. */
 export class Retirement {
   readonly #directory: AofDirectory;
-  readonly #log: AofLog;
 
-  constructor(directory: AofDirectory, log: AofLog) {
+  constructor(directory: AofDirectory) {
     this.#directory = directory;
-    this.#log = log;
   }
 
   get #path(): string {
@@ -80,7 +78,7 @@ export class Retirement {
       return operation();
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
-      this.#log.warning(
+      this.#directory.log.warning(
         `Cannot use ${this.#path}, which says whether the AOF is outdated: ${error.message}`,
       );
     }

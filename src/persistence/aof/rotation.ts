@@ -20,16 +20,16 @@ export interface RotationParts {
   readonly manifest: Manifest;
   /** Has the writer switch to the file. */
   onReady(): void;
-  warn(message: string): void;
 }
 
 /** One change to the next incremental file, made in the background. If it fails, the log goes on in the old file. */
 export class Rotation {
+  /** Whether a file operation is under way, which may outlast the outcome. */
+  isAtWork = true;
   readonly #parts: RotationParts;
   readonly #before: Manifest;
   readonly #outcome = Promise.withResolvers<void>();
   #isPending = true;
-  #isAtWork = true;
 
   constructor(parts: RotationParts) {
     this.#parts = parts;
@@ -37,7 +37,7 @@ export class Rotation {
     this.done.catch(() => {});
     parts.writer.hold(() => this.#finishNow());
     this.#run().catch((error) => this.#fail(error))
-      .finally(() => this.#isAtWork = false);
+      .finally(() => this.isAtWork = false);
   }
 
   /** Resolves when the manifest on the disk names the file; rejects with `AofError`. */
@@ -48,11 +48,6 @@ export class Rotation {
   /** The manifest that is on its way; undefined after success or failure. */
   get pending(): Manifest | undefined {
     return this.#isPending ? this.#parts.manifest : undefined;
-  }
-
-  /** Whether a file operation is under way, which may outlast the outcome. */
-  get isAtWork(): boolean {
-    return this.#isAtWork;
   }
 
   async #run(): Promise<void> {
@@ -88,9 +83,9 @@ export class Rotation {
   #fail(error: unknown): void {
     if (!this.#isPending) return;
     this.#isPending = false;
-    const { directory, writer, file, warn } = this.#parts;
+    const { directory, writer, file } = this.#parts;
     const message = `Cannot replace the AOF manifest: ${fileErrorText(error)}`;
-    if (!(error instanceof AofError)) warn(message);
+    if (!(error instanceof AofError)) directory.log.warning(message);
     directory.manifest = this.#before;
     writer.release();
     this.#outcome.reject(new AofError(message));

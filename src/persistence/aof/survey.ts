@@ -18,7 +18,7 @@ export interface Damage {
   /** Where it shows. */
   readonly offset: number;
   /** Where whole commands begin again, or the log ends. */
-  readonly to: number;
+  to: number;
 }
 
 /** Contents of a log, as a survey finds them. */
@@ -78,10 +78,7 @@ export class Surveyor {
         holes.push(...part.holes);
         if (part.unverified !== undefined) unverified.push(part.unverified);
         // Damage met before ends where this part begins.
-        const last = damages.at(-1);
-        if (last !== undefined) {
-          damages[damages.length - 1] = { ...last, to: start };
-        }
+        if (damages.length > 0) damages.at(-1)!.to = start;
       }
       const { reason, validBytes, offset } = part.end;
       if (reason === "end") {

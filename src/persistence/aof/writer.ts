@@ -546,13 +546,12 @@ export class AofWriter implements Sink, Medium {
   }
 
   #failSync(error: FileError): void {
-    const { log, onMissed } = this.#parts;
-    log.warning(`Fail to fsync the AOF file: ${fileErrorText(error)}`);
+    this.#logSync(error);
     if (this.#syncError === undefined) {
       // Bytes the disk did not take may be lost for good, whatever the next sync
       // says: only another file brings it back.
       this.#setErrors(this.#error, error);
-      onMissed();
+      this.#parts.onMissed();
     }
   }
 

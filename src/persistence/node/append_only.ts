@@ -186,9 +186,11 @@ export class AppendOnly implements CheckpointLog {
     return this.#aof.isRewriting;
   }
 
-  /** Whether writes should wait before they run, because the file cannot take them now. */
-  get holdsWriters(): boolean {
-    return this.#aof.writer.holdsWriters;
+  get writer(): Pick<
+    Aof["writer"],
+    "annotate" | "holdsWriters" | "notePosition"
+  > {
+    return this.#aof.writer;
   }
 
   get #isLost(): boolean {
@@ -205,11 +207,6 @@ export class AppendOnly implements CheckpointLog {
       : `MISCONF Errors writing to the AOF file: ${problem}`;
   }
 
-  /** Replication has moved on, and the data have not changed. */
-  notePosition(): void {
-    this.#aof.writer.notePosition();
-  }
-
   /** The position of the data from before the log. */
   get #basePosition(): ReplicationPosition | undefined {
     return this.#loading.loadedPosition ??
@@ -221,7 +218,7 @@ export class AppendOnly implements CheckpointLog {
     return this.#loggedId ?? this.#basePosition?.id;
   }
 
-  /** `notePosition`, and waits for the disk. Returns whether that has the position. */
+  /** Writes the position of replication, and returns whether the disk has it. */
   syncPosition(): boolean {
     return this.#aof.writer.syncPosition();
   }
@@ -249,11 +246,6 @@ export class AppendOnly implements CheckpointLog {
 
   get loggedOffset(): number {
     return this.#aof.writer.head;
-  }
-
-  /** Writes the annotator's lines now. */
-  annotate(): void {
-    this.#aof.writer.annotate();
   }
 
   /** Waits before each write (DEBUG AOF-FLUSH-SLEEP). */
@@ -346,7 +338,7 @@ export class AppendOnly implements CheckpointLog {
   #prefersSnapshot(directory: AofDirectory): boolean {
     const { dbfilename } = this.#storage.options;
     if (this.#server.files.stat(dbfilename) === null) return false;
-    if (new Retirement(directory, this.#log).status === "superseded") {
+    if (new Retirement(directory).status === "superseded") {
       directory.setAside(`is older than ${dbfilename}`);
     }
     return directory.manifest.isEmpty;
@@ -394,12 +386,6 @@ export class AppendOnly implements CheckpointLog {
     keys.endReplacement();
     keys.reset();
     this.#loadStoredMetadata();
-  }
-
-  /** Begins with the last checkpoint, and the log that follows it. */
-  #beginBehindStore(): void {
-    this.#loadStoredMetadata();
-    this.#passOver();
   }
 
   /** Loads the libraries, blessed keys, ledger and search indexes of the last checkpoint. */
@@ -456,8 +442,9 @@ export class AppendOnly implements CheckpointLog {
     }
   }
 
-  /** Leaves out what the store has already. Throws `AofError` if something is missing. */
-  #passOver(): void {
+  /** Begins with the last checkpoint, and the log that follows it. Throws `AofError` if something is missing. */
+  #beginBehindStore(): void {
+    this.#loadStoredMetadata();
     const { directory } = this.#aof;
     const first = this.#storage.engine!.keys.logStart;
     if (directory.manifest.isEmpty) {
@@ -560,9 +547,7 @@ export class AppendOnly implements CheckpointLog {
       while (!step.done) {
         this.#loading.noteLog(step.value, total);
         observers.settle();
-        await new Promise<void>((resolve) =>
-          this.#server.afterWaitingEvents(resolve)
-        );
+        await new Promise<void>(this.#server.afterWaitingEvents);
         await this.#storage.engine?.makeRoom();
         this.#server.turns.tick();
         step = loading.next();

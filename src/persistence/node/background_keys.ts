@@ -4,6 +4,7 @@
  * request and reply.
  */
 
+import { BULK, writeHeader, writeLineEnd } from "../../base/resp/encoder.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
@@ -13,9 +14,6 @@ import type { KeyStore } from "../mod.ts";
 const CHUNK_BYTES = 64 * 1024;
 /** A bulk string adds at most this to a name. */
 const FRAMING_BYTES_MAX = 16;
-const DOLLAR = 0x24;
-const CR = 0x0d;
-const LF = 0x0a;
 
 /** Names, encoded as the bulk strings of a reply. */
 class EncodedNames {
@@ -30,17 +28,9 @@ class EncodedNames {
       this.#endChunk();
       this.#chunk = new Uint8Array(Math.max(bytes, CHUNK_BYTES));
     }
-    const chunk = this.#chunk;
-    let at = this.#used;
-    chunk[at++] = DOLLAR;
-    for (const digit of String(name.length)) chunk[at++] = digit.charCodeAt(0);
-    chunk[at++] = CR;
-    chunk[at++] = LF;
-    chunk.set(name, at);
-    at += name.length;
-    chunk[at++] = CR;
-    chunk[at++] = LF;
-    this.#used = at;
+    const at = writeHeader(this.#chunk, this.#used, BULK, name.length);
+    this.#chunk.set(name, at);
+    this.#used = writeLineEnd(this.#chunk, at + name.length);
     this.#count++;
   }
 

@@ -34,10 +34,10 @@ export interface LsmFigures extends MaintenanceFigures {
 
 /** The state of the work that commands have asked for. */
 export interface MaintenanceFigures {
-  readonly isCompacting: boolean;
+  isCompacting: boolean;
   /** Of a scrub by command. */
-  readonly tablesToScrub: number;
-  readonly backupStatus: "none" | "running" | "ok" | "err";
+  tablesToScrub: number;
+  backupStatus: "none" | "running" | "ok" | "err";
   /** Duration of the last backup; -1: there is none that has ended. */
-  readonly backupSeconds: number;
+  backupSeconds: number;
 }

@@ -48,8 +48,8 @@ export class LogControl {
 
   constructor(parts: LogControlParts) {
     this.#parts = parts;
-    this.retirement = new Retirement(parts.aof.directory, parts.log);
-    this.coverage = new Coverage(parts.aof.directory, parts.log);
+    this.retirement = new Retirement(parts.aof.directory);
+    this.coverage = new Coverage(parts.aof.directory);
   }
 
   get #hasStore(): boolean {

@@ -408,7 +408,7 @@ export class LsmEngine implements StorageEngine, Engine {
     const { keys } = this;
     const { x } = this.#server.core;
     return {
-      ...this.maintenance.figures(),
+      ...this.maintenance.figures,
       budget: this.#budget(),
       evicted: this.#evicted,
       stalls: this.#stalls,

@@ -19,13 +19,6 @@ const STORE_LOOK_MS = 1;
 /** Entries that are reloaded between two steps of the walk over them. */
 const RELOAD_BATCH = 256;
 
-/** A backup that was asked for. */
-interface Backup {
-  readonly status: "running" | "ok" | "err";
-  readonly startedMs: number;
-  readonly seconds: number;
-}
-
 /** Logs what opening a store has cut off, and has it log the problems that it meets. */
 export function logProblems(
   store: LsmStore,
@@ -53,16 +46,18 @@ export function logProblems(
 
 /** Runs backups, scrubs and full compactions, and the checkpoints that somebody waits for. */
 export class LsmMaintenance {
+  readonly figures: MaintenanceFigures = {
+    isCompacting: false,
+    tablesToScrub: 0,
+    backupStatus: "none",
+    backupSeconds: -1,
+  };
   readonly #server: Server;
   readonly #keys: KeyStore;
   readonly #appendOnly: CheckpointLog;
   readonly #log: MessageLog;
-  #backup: Backup | undefined = undefined;
-  /** Tables that a scrub by command has still to verify. */
-  #toScrub = 0;
   #isVerifying = false;
   #nextScrubMs = 0;
-  #isCompacting = false;
   /** The last epoch of the data that are being replaced. */
   #replacedEpoch = 0;
 
@@ -111,7 +106,8 @@ export class LsmMaintenance {
 
   /** Begins a checkpoint that is copied to a new directory, or says why it cannot. */
   backUp(directory: string): string | undefined {
-    if (this.#backup?.status === "running") {
+    const { figures } = this;
+    if (figures.backupStatus === "running") {
       return "A backup is already in progress";
     }
     const { clock } = this.#server;
@@ -122,10 +118,12 @@ export class LsmMaintenance {
       return `Cannot back up to that directory: ${fileErrorText(error)}`;
     }
     const startedMs = clock.monotonicMs();
-    this.#backup = { status: "running", startedMs, seconds: -1 };
+    figures.backupStatus = "running";
+    figures.backupSeconds = -1;
     const end = (status: "ok" | "err") => {
-      const seconds = Math.round((clock.monotonicMs() - startedMs) / 1000);
-      this.#backup = { status, startedMs, seconds };
+      const tookMs = clock.monotonicMs() - startedMs;
+      figures.backupStatus = status;
+      figures.backupSeconds = Math.round(tookMs / 1000);
     };
     const fail = (reason: string) => {
       end("err");
@@ -157,29 +155,31 @@ export class LsmMaintenance {
 
   /** Begins to merge all tables, or says why it cannot. */
   compact(): string | undefined {
-    if (this.#isCompacting) return "A full compaction is already in progress";
+    if (this.figures.isCompacting) {
+      return "A full compaction is already in progress";
+    }
     const { store } = this.#keys;
     const obstacle = store.compactionObstacle;
     if (obstacle !== undefined) {
       return `Cannot compact the LSM store: ${obstacle.message}`;
     }
-    this.#isCompacting = true;
+    this.figures.isCompacting = true;
     const errors = store.statistics.backgroundErrors;
     store.compactAll().finally(() => {
-      this.#isCompacting = false;
+      this.figures.isCompacting = false;
       if (store.statistics.backgroundErrors === errors) {
         this.#log.notice("Full compaction of the LSM store completed");
-      } else {this.#log.warning(
-          "Full compaction of the LSM store did not complete",
-        );}
+      } else {
+        this.#log.warning("Full compaction of the LSM store did not complete");
+      }
     });
     return undefined;
   }
 
   /** Begins to verify all tables; false if that is under way. */
   scrub(): boolean {
-    if (this.#toScrub > 0) return false;
-    this.#toScrub = this.#keys.store.tables.length;
+    if (this.figures.tablesToScrub > 0) return false;
+    this.figures.tablesToScrub = this.#keys.store.tables.length;
     return true;
   }
 
@@ -190,14 +190,14 @@ export class LsmMaintenance {
       await store.scrubNext();
     } catch (error) {
       this.#log.warning(`A scrub failed: ${fileErrorText(error)}`);
-      this.#toScrub = 0;
+      this.figures.tablesToScrub = 0;
     } finally {
       this.#isVerifying = false;
     }
     const tableBytes = store.fileBytes / Math.max(1, store.tables.length);
     this.#nextScrubMs = this.#server.clock.monotonicMs() +
       Math.max(1000, tableBytes / SCRUB_BYTES_A_SECOND * 1000);
-    if (this.#toScrub > 0 && --this.#toScrub === 0) {
+    if (this.figures.tablesToScrub > 0 && --this.figures.tablesToScrub === 0) {
       this.#log.notice(
         `Scrub of the LSM store completed: ${store.corruptions.length} corrupt SSTables`,
       );
@@ -209,7 +209,7 @@ export class LsmMaintenance {
     this.startAwaited();
     if (this.#isVerifying) return;
     const isDue = this.#server.clock.monotonicMs() >= this.#nextScrubMs;
-    if (this.#toScrub > 0 || isDue) this.#verifyNext();
+    if (this.figures.tablesToScrub > 0 || isDue) this.#verifyNext();
   }
 
   // ------------------------------------------------------------------ reloading
@@ -229,17 +229,5 @@ export class LsmMaintenance {
         for (const entry of entries) keyspace.need(x.coldReload(db, entry));
       } while (cursor !== 0);
     });
-  }
-
-  // -------------------------------------------------------------------- figures
-
-  figures(): MaintenanceFigures {
-    const backup = this.#backup;
-    return {
-      isCompacting: this.#isCompacting,
-      tablesToScrub: this.#toScrub,
-      backupStatus: backup?.status ?? "none",
-      backupSeconds: backup?.seconds ?? -1,
-    };
   }
 }

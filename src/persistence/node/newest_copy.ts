@@ -118,7 +118,7 @@ export function isLogNewest(parts: Parts, keepsLog: boolean): boolean {
   directory.readManifest();
   refuseUnlistedFiles(parts, directory);
   if (path === undefined) return false;
-  const retirement = new Retirement(directory, log);
+  const retirement = new Retirement(directory);
   const { status } = retirement;
   if (files.stat(dbfilename) === null) {
     if (keepsLog) return true;
@@ -131,7 +131,7 @@ export function isLogNewest(parts: Parts, keepsLog: boolean): boolean {
     );
   }
   if (status === "superseded") return false;
-  const isCovered = new Coverage(directory, log).covers(dbfilename);
+  const isCovered = new Coverage(directory).covers(dbfilename);
   if (status === "stopped" && isCovered === false) {
     // The snapshot has been replaced while it was the only persistence.
     retirement.record("superseded");

@@ -1,9 +1,6 @@
 /** A guess at the keys of the commands that wait in a client's query buffer. */
 
-const ARRAY = 0x2a;
-const BULK = 0x24;
-const ZERO = 0x30;
-const LINE_END_BYTES = 2;
+import { ARRAY, BULK, LINE_END_BYTES, ZERO } from "../../base/resp/encoder.ts";
 
 /** The place of an argument in a query. */
 export interface Span {

@@ -126,7 +126,7 @@ export function busyLogRule(
   return {
     name: "busy log",
     phase: "throttle",
-    isInForce: () => storage.appendOnly.holdsWriters,
+    isInForce: () => storage.appendOnly.writer.holdsWriters,
     concerns: mayHave(WRITE),
     closesLane: "clients",
     client: (client, entry) =>

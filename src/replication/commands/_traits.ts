@@ -73,8 +73,7 @@ function readSwitch(call: Call, value: number): boolean | undefined {
   const number = call.needInteger(value);
   if (number === undefined) return undefined;
   if (number === 0n || number === 1n) return number === 1n;
-  call.reply.error("ERR value is out of range, must be between 0 and 1");
-  return undefined;
+  return call.refuse("ERR value is out of range, must be between 0 and 1");
 }
 
 /** Parts of a snapshot that are wanted; all others are left out. */

@@ -84,8 +84,7 @@ function readRequest(call: Call): FailoverRequest | undefined {
       const number = call.needInteger(++i);
       if (number === undefined) return undefined;
       if (number <= 0n) {
-        call.reply.error("ERR FAILOVER timeout must be greater than 0");
-        return undefined;
+        return call.refuse("ERR FAILOVER timeout must be greater than 0");
       }
       timeoutMs = Number(number);
     } else if (option === "to" && target === undefined && valueCount >= 2) {
@@ -94,10 +93,7 @@ function readRequest(call: Call): FailoverRequest | undefined {
       if (port === undefined) return undefined;
       target = { host, port: Number(port) };
     } else if (option === "force" && !isForced) isForced = true;
-    else {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    else return call.refuse(errors.SYNTAX);
   }
   return { target, timeoutMs, isForced };
 }

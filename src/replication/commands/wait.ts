@@ -109,11 +109,8 @@ function countOnline(
   { replicas }: Replication,
   isThere: (replica: ReplicaFigures) => boolean,
 ): number {
-  let count = 0;
-  for (const replica of replicas) {
-    if (replica.state === "online" && isThere(replica)) count++;
-  }
-  return count;
+  return replicas.filter((one) => one.state === "online" && isThere(one))
+    .length;
 }
 
 function waitaofHandler(call: Call): void {

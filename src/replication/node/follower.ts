@@ -78,12 +78,8 @@ export class Follower implements Copy {
   /** Place that the disk had not reached when the master was last told. */
   #awaitedSync: Mark | undefined = undefined;
 
-  constructor(
-    server: Server,
-    log: Log,
-    stream: ReplicationStream,
-    replicas: Replicas,
-  ) {
+  constructor(server: Server, stream: ReplicationStream, replicas: Replicas) {
+    const log = server.log.replication;
     this.#server = server;
     this.#watermark = server.get(Storage).watermark;
     this.#repair = server.get(Storage).repair;
@@ -98,7 +94,7 @@ export class Follower implements Copy {
     this.#stream = stream;
     this.#replicas = replicas;
     this.guard = new SyncGuard(server, stream);
-    this.#intake = new SnapshotIntake(server, log);
+    this.#intake = new SnapshotIntake(server);
     this.#masterStream = new MasterStream(server, stream, replicas);
     this.#masterStream.onBroken = (reason) => {
       log.warning(
@@ -440,7 +436,7 @@ export class Follower implements Copy {
     this.#awaitedSync = undefined;
     this.#isWhole = true;
     this.#repair.clear();
-    this.#server.get(Storage).appendOnly.notePosition();
+    this.#server.get(Storage).appendOnly.writer.notePosition();
     this.#log.notice("MASTER <-> REPLICA sync: Finished with success");
   }
 

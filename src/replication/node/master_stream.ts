@@ -79,11 +79,6 @@ export class MasterStream {
     this.#query = new QueryBuffer(server.core, 0);
   }
 
-  /** Whether what happens now is the master's doing. */
-  get isExecuting(): boolean {
-    return this.#isExecuting;
-  }
-
   /** Offset behind all that has arrived. */
   get readOffset(): number {
     return this.#stream.offset + this.#openBytes + this.#query.length;

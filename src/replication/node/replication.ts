@@ -25,7 +25,6 @@ import {
   Failover,
   type FailoverRequest,
   type FailoverState,
-  type Log,
   type ReplicaFigures,
   Replicas,
   ReplicationStream,
@@ -99,13 +98,7 @@ export class Replication implements Replicator {
     });
     this.output = stream;
     stream.isWriting = true;
-    const ownLog: Log = {
-      processId: server.lifecycle.processId,
-      debug: (message) => log.replication.debug(message),
-      notice: (message) => log.replication.notice(message),
-      warning: (message) => log.replication.warning(message),
-    };
-    const replicas = this.#replicas = this.#newReplicas(ownLog);
+    const replicas = this.#replicas = this.#newReplicas();
     this.#acknowledged = new AcknowledgedReplies(
       server.replyGate,
       stream,
@@ -120,14 +113,14 @@ export class Replication implements Replicator {
       this.#acknowledged.note(position, offset);
       committed.note(position, offset);
     };
-    this.follower = new Follower(server, ownLog, stream, replicas);
+    this.follower = new Follower(server, stream, replicas);
     this.directed = new DirectedReplication(stream, this.follower, committed);
     this.follower.onRoleChange = () => this.#configureGate();
     this.#configureGate();
     this.catchUp = new CatchUp(server, stream, replicas);
     this.#failover = new Failover({
       clock: server.clock,
-      log: ownLog,
+      log: log.replication,
       stream,
       replicas,
       hold: (isHeld) => {
@@ -145,7 +138,7 @@ export class Replication implements Replicator {
     this.#followOptions();
   }
 
-  #newReplicas(log: Log): Replicas {
+  #newReplicas(): Replicas {
     const server = this.#server;
     const { snapshots } = server.get(Storage);
     const stream = this.output;
@@ -158,10 +151,10 @@ export class Replication implements Replicator {
       setTimer: server.setTimer,
       counters: server.stats.syncs,
       files: server.files,
-      log,
+      log: server.log.replication,
+      processId: server.lifecycle.processId,
       startSnapshot: (sink, request, onFixed) => {
-        const options = { ...request, onFixed };
-        const task = snapshots.startStream(sink, options);
+        const task = snapshots.startStream(sink, { ...request, onFixed });
         server.trace.follow("full sync", task.done);
         return task;
       },
@@ -194,7 +187,7 @@ export class Replication implements Replicator {
     storage.beforeSnapshotLoad = () => {
       if (this.master === undefined) this.output.open();
     };
-    this.output.onRemark = () => storage.appendOnly.notePosition();
+    this.output.onRemark = () => storage.appendOnly.writer.notePosition();
     storage.watermark.onAdvance = () => {
       this.#awaitedCopies.checkSoon();
       this.follower.noteSynced();
@@ -324,12 +317,7 @@ export class Replication implements Replicator {
 
   /** The facts that the client has reported by REPLCONF, kept for its connection. */
   traitsOf(client: Client): ReplicaTraits {
-    let traits = this.#traits.get(client);
-    if (traits === undefined) {
-      traits = new ReplicaTraits();
-      this.#traits.set(client, traits);
-    }
-    return traits;
+    return this.#traits.getOrInsertComputed(client, () => new ReplicaTraits());
   }
 
   dumpFormOf(client: Client): number {

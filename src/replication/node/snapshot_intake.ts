@@ -43,38 +43,37 @@ export class SnapshotIntake {
   #taking: Promise<unknown> = Promise.resolve();
   #files = 0;
 
-  constructor(server: Server, log: Log) {
+  constructor(server: Server) {
     this.#server = server;
     this.#storage = server.get(Storage);
     this.#options = server.config.of(REPLICATION_OPTIONS).values;
-    this.#log = log;
+    this.#log = server.log.replication;
   }
 
   /**
    * Resolves to the database that the stream behind the data has selected. Rejects
    * with {@linkcode LinkLost}, and the old data may be gone then.
    */
-  async take(transfer: Transfer, options: IntakeOptions): Promise<number> {
-    const { signal } = this.#abort = new AbortController();
-    const before = this.#taking;
-    const taking = before.then(() => this.#take(transfer, signal, options));
-    this.#taking = taking.catch(() => {});
-    return await taking;
+  take(transfer: Transfer, options: IntakeOptions): Promise<number> {
+    return this.#enqueue((signal) => this.#take(transfer, signal, options));
   }
 
   /** All data go, when no more of them are taken. */
   async empty(): Promise<void> {
-    const before = this.#taking;
+    await this.#enqueue((signal) => {
+      const source = alwaysReadable(noData());
+      return this.#load(source, { oldData: "replace", signal }, "disk");
+    });
+  }
+
+  /** Runs a load after the one before it, with the signal that `giveUp` raises. */
+  async #enqueue(
+    load: (signal: AbortSignal) => Promise<number>,
+  ): Promise<number> {
     const { signal } = this.#abort = new AbortController();
-    const emptying = before.then(() =>
-      this.#load(
-        { ...noData(), whenReadable: () => Promise.resolve() },
-        { oldData: "replace", signal },
-        "disk",
-      )
-    );
-    this.#taking = emptying.catch(() => {});
-    await emptying;
+    const taking = this.#taking.then(() => load(signal));
+    this.#taking = taking.catch(() => {});
+    return await taking;
   }
 
   async #take(
@@ -154,10 +153,7 @@ export class SnapshotIntake {
     const { files } = this.#server;
     const { startsFromSnapshot, options: values } = this.#storage;
     const received = await this.#download(transfer).catch((error) => {
-      throw lostBy(
-        error,
-        "Cannot write the master's snapshot to disk",
-      );
+      throw lostBy(error, "Cannot write the master's snapshot to disk");
     });
     await this.#protect(signal, options).catch((error) => {
       this.#remove(received);
@@ -178,12 +174,7 @@ export class SnapshotIntake {
       : "replace";
     try {
       const db = await this.#load(
-        {
-          totalBytes: source.totalBytes,
-          read: (bytes) => source.read(bytes),
-          close: () => source.close(),
-          whenReadable: () => Promise.resolve(),
-        },
+        alwaysReadable(source),
         { oldData, signal, onReplace: options.onReplace },
         "disk",
       );
@@ -214,10 +205,7 @@ export class SnapshotIntake {
       files.rename(received, path);
     } catch (error) {
       this.#remove(received);
-      throw lostBy(
-        error,
-        `Cannot rename the master's snapshot to ${path}`,
-      );
+      throw lostBy(error, `Cannot rename the master's snapshot to ${path}`);
     }
     try {
       files.syncDirectory(".");
@@ -274,6 +262,10 @@ export class SnapshotIntake {
   giveUp(): void {
     this.#abort.abort();
   }
+}
+
+function alwaysReadable(source: RdbSource): ReplicaSource {
+  return { ...source, whenReadable: () => Promise.resolve() };
 }
 
 /** A failed file operation ends the sync; any other error stays what it is. */

@@ -39,22 +39,13 @@ export interface DirectedCopy {
   readonly isBehind?: boolean;
 }
 
-/** Where a directed replica asks its master to begin; undefined: with all data. */
-export function directedPosition(
-  { historyId, copy }: Direction,
-  position: Position | undefined,
-): Position | undefined {
-  return copy === undefined && position !== undefined
-    ? { id: historyId, offset: position.offset }
-    : undefined;
-}
-
 /** Refuses an answer that is not what the replica is to take. */
 export function checkAnswer(
-  { historyId, copy }: Direction,
+  direction: Direction,
   answer: SyncAnswer,
 ): void {
-  if (answer.kind === "full") return checkSnapshot(historyId, copy, answer);
+  const { historyId, copy } = direction;
+  if (answer.kind === "full") return checkSnapshot(direction, answer.position);
   if (answer.kind === "later" || answer.kind === "refused") {
     throw new LinkLost("the master is not accepting replicas right now", true);
   }
@@ -69,9 +60,8 @@ export function checkAnswer(
 
 /** Refuses a snapshot that is not what the replica is to take. */
 export function checkSnapshot(
-  historyId: string,
-  copy: DirectedCopy | undefined,
-  { position }: { readonly position: Position },
+  { historyId, copy }: Direction,
+  position: Position,
 ): void {
   if (copy === undefined || position.id !== historyId) {
     throw new LinkLost("the master has a different replication history", true);

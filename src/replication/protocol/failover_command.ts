@@ -156,9 +156,6 @@ export class Failover {
 
   #end(): void {
     this.#state = "no-failover";
-    this.#target = undefined;
-    this.#untilMs = Infinity;
-    this.#isForced = false;
     this.#parts.hold(false);
   }
 }

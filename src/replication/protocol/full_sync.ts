@@ -42,6 +42,7 @@ export interface SnapshotTask {
 /** Dependencies of a full sync. */
 export interface FullSyncParts {
   readonly log: Log;
+  readonly processId: number;
   readonly files: Files;
   /**
    * Begins a snapshot; throws if that cannot be. `onFixed` is called at the moment
@@ -84,8 +85,9 @@ export abstract class FullSync {
   offset: number | undefined = undefined;
   #db = 0;
   readonly request: SnapshotRequest;
+  /** Replicas that it is for and that are still there. */
+  readonly links: Set<ReplicaLink>;
   protected readonly parts: FullSyncParts;
-  protected readonly links: Set<ReplicaLink>;
   protected readonly events: FullSyncEvents;
   protected task: SnapshotTask | undefined = undefined;
 
@@ -101,13 +103,6 @@ export abstract class FullSync {
     this.events = events;
   }
 
-  /** Replicas that it is for and that are still there. */
-  get replicas(): ReadonlySet<ReplicaLink> {
-    return this.links;
-  }
-
-  /** Whether another replica that wants the same can still be served by it. */
-  abstract readonly isJoinable: boolean;
   /** Sends it; resolves when all replicas have it, or have gone. */
   abstract run(): Promise<void>;
 
@@ -189,18 +184,17 @@ export abstract class FullSync {
 }
 
 /** Straight from the snapshot to the sockets. */
-export class SocketSync extends FullSync implements RdbSink {
-  readonly isJoinable = false;
-
+export class SocketSync extends FullSync {
   async run(): Promise<void> {
     const { log } = this.parts;
     const mark = this.parts.newMark();
-    this.task = this.start(this, async (link) => {
+    const write = (bytes: Bytes) => this.toAll((link) => link.sendAll(bytes));
+    this.task = this.start({ write }, async (link) => {
       await this.greet(link);
       await link.sendAll(encoder.encode(`$EOF:${mark}\r\n`));
     });
     log.notice(
-      `Background RDB transfer started by pid ${log.processId}`,
+      `Background RDB transfer started by pid ${this.parts.processId}`,
     );
     try {
       await this.task.done;
@@ -225,10 +219,6 @@ export class SocketSync extends FullSync implements RdbSink {
       this.events.onDelivered(link);
     }
   }
-
-  async write(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
-    await this.toAll((link) => link.sendAll(bytes));
-  }
 }
 
 /** Through a file, so that the length is known before. */
@@ -238,6 +228,7 @@ export class FileSync extends FullSync {
   #isSave = false;
   #path = "";
 
+  /** Whether another replica that wants the same can still be served by it. */
   get isJoinable(): boolean {
     return this.#isWriting && this.offset !== undefined;
   }
@@ -288,7 +279,7 @@ export class FileSync extends FullSync {
     try {
       const sink = { write: (bytes: Bytes) => file.writeInBackground(bytes) };
       this.task = this.start(sink, greet);
-      log.notice(`Background saving started by pid ${log.processId}`);
+      log.notice(`Background saving started by pid ${this.parts.processId}`);
       await this.task.done;
       log.notice("Background saving terminated with success");
     } finally {

@@ -25,10 +25,11 @@ export interface HeldStreamParts {
 
 /** Buffers the master's stream while its snapshot is loaded. */
 export class HeldStream implements StreamSource {
+  /** The most memory that it has taken. */
+  peakBytes = 0;
   readonly #input: LinkInput;
   readonly #parts: HeldStreamParts;
   readonly #blocks: Block[] = [];
-  #peakBytes = 0;
   /** Nothing waits any more: what follows is taken from the input itself. */
   #isOver = false;
   readonly #gathering: Promise<void>;
@@ -49,11 +50,6 @@ export class HeldStream implements StreamSource {
   /** Memory that it takes. */
   get heldBytes(): number {
     return this.#blocks.length * BLOCK_BYTES;
-  }
-
-  /** The most that it has taken. */
-  get peakBytes(): number {
-    return this.#peakBytes;
   }
 
   get #isFull(): boolean {
@@ -86,7 +82,7 @@ export class HeldStream implements StreamSource {
 
   #addBlock(): void {
     this.#blocks.push({ bytes: new Uint8Array(BLOCK_BYTES), length: 0 });
-    this.#peakBytes = Math.max(this.#peakBytes, this.heldBytes);
+    this.peakBytes = Math.max(this.peakBytes, this.heldBytes);
   }
 
   async next(): Promise<Uint8Array<ArrayBuffer>> {

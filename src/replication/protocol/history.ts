@@ -88,9 +88,9 @@ export class History {
   }
 
   /** The data are another's now, or nobody is to rely on what they were. */
-  replace(id: string, past: readonly PastHistory[] = []): void {
+  replace(id: string): void {
     this.#id = id;
-    this.#past = past.slice(0, PAST_MAX);
+    this.#past = [];
   }
 
   /** Whether the data begin with what somebody has who is at this offset of a history. */

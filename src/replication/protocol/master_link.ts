@@ -16,7 +16,6 @@ import {
   checkAnswer,
   checkSnapshot,
   type DirectedCopy,
-  directedPosition,
   type Direction,
 } from "./direction.ts";
 import type { HeldStream } from "./held_stream.ts";
@@ -369,9 +368,9 @@ export class MasterLink {
       // FAILOVER must name the history, so it asks for an offset that no backlog has.
       return this.#takeover && position && { id: position.id, offset: -1 };
     }
-    return this.#direction === undefined
-      ? position
-      : directedPosition(this.#direction, position);
+    if (this.#direction === undefined) return position;
+    const { historyId: id, copy } = this.#direction;
+    return copy ? undefined : position && { id, offset: position.offset };
   }
 
   #noteHeard(): void {
@@ -408,9 +407,7 @@ export class MasterLink {
     if (!this.#isCurrent(attempt)) throw new LinkLost("attempt cancelled");
     this.#failedChannels = 0;
     this.#held = sync.held;
-    if (this.#direction !== undefined) {
-      checkSnapshot(this.#direction.historyId, this.#direction.copy, sync);
-    }
+    if (this.#direction) checkSnapshot(this.#direction, sync.position);
     await this.#replace(sync.transfer, sync.position, attempt);
     if (this.#isCurrent(attempt)) this.#closeChannel();
     return { source: sync.held, id: sync.id };

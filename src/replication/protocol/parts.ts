@@ -1,9 +1,6 @@
 /** Parts of the world that masters and replicas are given. */
 
+import type { MessageLog } from "../../monitoring/log/log.ts";
+
 /** Log of the server. */
-export interface Log {
-  readonly processId: number;
-  debug(message: string): void;
-  notice(message: string): void;
-  warning(message: string): void;
-}
+export type Log = Pick<MessageLog, "notice" | "warning">;

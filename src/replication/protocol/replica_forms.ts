@@ -6,6 +6,7 @@
  * that has only loaded another must do so before it is sent commands about such data.
  */
 
+import type { Clock } from "../../base/interfaces.ts";
 import type { RdbForm } from "../../persistence/mod.ts";
 import { declaredForm, knowsCommandsOf } from "./declared_form.ts";
 import type { ReplicaLink } from "./replica_link.ts";
@@ -30,13 +31,18 @@ interface Trial {
   readonly sinceMs: number;
 }
 
+/** Dependencies of {@linkcode ReplicaForms}. */
+export interface FormParts {
+  readonly clock: Clock;
+  /** The oldest form that has a place for all data. */
+  neededForm(): RdbForm;
+  /** Whether streams may have producers, or entries that XNACK has given back, which forms before 8.8 lose. */
+  hasNewStreams(): boolean;
+}
+
 /** Remembers which RDB forms each replica has proved or declared that it reads. */
 export class ReplicaForms {
-  /** The oldest form that has a place for all data. */
-  readonly #neededForm: () => RdbForm;
-  readonly #nowMs: () => number;
-  /** Whether streams may have what is lost in forms before that of 8.8. */
-  readonly #hasNewStreams: () => boolean;
+  readonly #parts: FormParts;
   /** The last ones that were sent a newer form, and have not said that they have loaded it. */
   readonly #trials = new Map<string, Trial>();
   /** Indexes of the newest forms that servers have loaded. */
@@ -50,14 +56,8 @@ export class ReplicaForms {
   /** Forms that servers have declared: Valkey does not repeat its version on a second connection. */
   readonly #declared = new Map<string, RdbForm>();
 
-  constructor(
-    neededForm: () => RdbForm,
-    nowMs: () => number,
-    hasNewStreams: () => boolean,
-  ) {
-    this.#hasNewStreams = hasNewStreams;
-    this.#neededForm = neededForm;
-    this.#nowMs = nowMs;
+  constructor(parts: FormParts) {
+    this.#parts = parts;
   }
 
   /** Whether a replica has a place for all data, or is a backup of them. */
@@ -73,7 +73,7 @@ export class ReplicaForms {
     const declared = this.#declaredBy(link);
     if (declared !== undefined) return declared;
     const wanted = this.#wanted.get(link.name) ?? 0;
-    const needed = Math.max(wanted, FORMS.indexOf(this.#neededForm()));
+    const needed = Math.max(wanted, FORMS.indexOf(this.#parts.neededForm()));
     const best = Math.max(needed, this.#preferredFor(link));
     return FORMS[Math.min(best, this.#latestFor(link))];
   }
@@ -92,7 +92,7 @@ export class ReplicaForms {
   /** Index of the form that keeps most of the streams, as far as it is worth a try. */
   #preferredFor({ traits }: ReplicaLink): number {
     if (!traits.capabilities.has("rdb-channel-repl")) return 0;
-    return this.#hasNewStreams() ? FORMS.length - 1 : HASH_FIELDS;
+    return this.#parts.hasNewStreams() ? FORMS.length - 1 : HASH_FIELDS;
   }
 
   /** Index of the newest form that it has not just failed to load. */
@@ -100,7 +100,7 @@ export class ReplicaForms {
     const trial = this.#trials.get(name);
     const hasFailed = trial !== undefined && trial.clientId !== clientId &&
       trial.clientId !== traits.snapshotClientId &&
-      this.#nowMs() - trial.sinceMs < FAILURE_MS;
+      this.#parts.clock.nowMs() - trial.sinceMs < FAILURE_MS;
     return hasFailed ? trial.form - 1 : FORMS.length - 1;
   }
 
@@ -116,7 +116,8 @@ export class ReplicaForms {
     const { name, clientId } = link;
     const form = FORMS.indexOf(link.form!);
     if (form <= this.#provenOf(link)) return;
-    remember(this.#trials, name, { form, clientId, sinceMs: this.#nowMs() });
+    const sinceMs = this.#parts.clock.nowMs();
+    remember(this.#trials, name, { form, clientId, sinceMs });
   }
 
   /** A replica has loaded the snapshot that it was sent. */
@@ -144,7 +145,7 @@ export class ReplicaForms {
     if (link.isTool || this.#declaredBy(link) !== undefined) return false;
     // The form of its snapshot is yet to be chosen.
     if (link.state === "wait_bgsave" && link.form === undefined) return false;
-    const needed = FORMS.indexOf(this.#neededForm());
+    const needed = FORMS.indexOf(this.#parts.neededForm());
     const isInDoubt = FORMS.indexOf(link.form ?? FORMS[0]) < needed &&
       this.#provenOf(link) < needed &&
       FORMS.indexOf(this.formOf(link)) >= needed;

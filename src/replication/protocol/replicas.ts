@@ -4,10 +4,8 @@
  */
 
 import { REDIS_REPLICA_WARNING } from "./announced_types.ts";
-import type { Clock } from "../../base/interfaces.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
 import type { SetTimer } from "../../base/platform.ts";
-import type { RdbForm } from "../../persistence/mod.ts";
 import {
   FileSync,
   type FullSync,
@@ -18,7 +16,7 @@ import {
 import { GroupCommit } from "./group_commit.ts";
 import { NO_ID } from "./history.ts";
 import type { ReplicaTraits } from "./replica.ts";
-import { ReplicaForms } from "./replica_forms.ts";
+import { type FormParts, ReplicaForms } from "./replica_forms.ts";
 import { ReplicaLink, type ReplicaPort } from "./replica_link.ts";
 import { PING, type ReplicationStream } from "./stream.ts";
 
@@ -52,10 +50,9 @@ export interface SyncCounters {
 }
 
 /** Dependencies of {@linkcode Replicas}. */
-export interface ReplicasParts extends FullSyncParts {
+export interface ReplicasParts extends FullSyncParts, FormParts {
   readonly stream: ReplicationStream;
   readonly settings: MasterSettings;
-  readonly clock: Clock;
   readonly setTimer: SetTimer;
   readonly counters: SyncCounters;
   /** Whether a snapshot cannot be begun, as another is under way. */
@@ -64,10 +61,6 @@ export interface ReplicasParts extends FullSyncParts {
   problemOf(request: SnapshotRequest): string | undefined;
   /** Whether there are search definitions, which only an AiKv takes. */
   hasSearch(): boolean;
-  /** The oldest form that has a place for all data. */
-  neededForm(): RdbForm;
-  /** Whether streams may have producers, or entries that XNACK has given back. */
-  hasNewStreams(): boolean;
   /** Whether nothing is to be added to the stream but effects. */
   isQuiet(): boolean;
   /** A client is closed for what it has not taken. */
@@ -94,11 +87,7 @@ export class Replicas {
   constructor(parts: ReplicasParts) {
     this.#parts = parts;
     this.#aloneSinceMs = parts.clock.nowMs();
-    this.#forms = new ReplicaForms(
-      parts.neededForm,
-      () => parts.clock.nowMs(),
-      parts.hasNewStreams,
-    );
+    this.#forms = new ReplicaForms(parts);
     const { clock, setTimer, stream } = parts;
     this.groupCommit = new GroupCommit({
       clock,
@@ -409,7 +398,7 @@ export class Replicas {
       const text = encoder.encode(
         "-ERR BGSAVE failed, replication can't continue\r\n",
       );
-      for (const link of [...sync.replicas]) {
+      for (const link of [...sync.links]) {
         link.sendAll(text).catch(() => {}).then(() => link.close());
       }
     }).finally(() => {
@@ -424,7 +413,7 @@ export class Replicas {
     stream.flush();
     stream.unselect();
     const { offset } = stream;
-    for (const link of sync.replicas) this.#reserve(link, offset);
+    for (const link of sync.links) this.#reserve(link, offset);
     return offset;
   }
 
@@ -436,7 +425,7 @@ export class Replicas {
 
   #isServed(link: ReplicaLink): boolean {
     if (link.state !== "wait_bgsave") return true;
-    return [...this.#syncs].some((sync) => sync.replicas.has(link));
+    return [...this.#syncs].some((sync) => sync.links.has(link));
   }
 
   /** A replica has been sent the whole snapshot. */
@@ -559,7 +548,7 @@ export class Replicas {
       link.close();
       return;
     }
-    const sync = [...this.#syncs].find(({ replicas }) => replicas.has(link));
+    const sync = [...this.#syncs].find(({ links }) => links.has(link));
     if (link.state === "wait_bgsave" && !(sync instanceof SocketSync)) {
       // So it knows that this side is alive.
       link.port.send(NEWLINE).catch(() => {});

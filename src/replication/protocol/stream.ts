@@ -61,7 +61,8 @@ export class ReplicationStream implements Sink {
   onRemark: () => void = () => {};
   /** Called for each batch, with the offset behind it. */
   onBatch: (batch: EffectBatch, offset: number) => void = () => {};
-  #keepFrom: () => number = () => Infinity;
+  /** Asked from which offset on the stream stays, whatever the size of the backlog. */
+  keepFrom: () => number = () => Infinity;
   readonly #parts: StreamParts;
   readonly #feed: Feed;
   #backlog: ReplicationBacklog | undefined = undefined;
@@ -103,23 +104,14 @@ export class ReplicationStream implements Sink {
       this.#restingOffset,
       this.#parts.backlogBytes(),
     );
-    this.#keep(this.#backlog);
+    // Asked each time: after CLUSTER RESET another part of the server decides.
+    this.#backlog.keepFrom = () => Math.min(this.keepFrom(), this.heldOffset());
     this.times.restart(this.#restingOffset);
     this.#feed.unselect();
     // Commands from before are not in the backlog, so nobody can miss them.
     this.#foreign.clear();
     this.#foreignOffsets.clear();
     if (this.#isWriting) this.#parts.effects.subscribe(this);
-  }
-
-  /** Asked from which offset on the stream stays, whatever the size of the backlog. */
-  set keepFrom(offset: () => number) {
-    this.#keepFrom = offset;
-  }
-
-  #keep(backlog: ReplicationBacklog): void {
-    // Asked each time: after CLUSTER RESET another part of the server decides.
-    backlog.keepFrom = () => Math.min(this.#keepFrom(), this.heldOffset());
   }
 
   /** Nobody is to go on from what there was; what follows is not kept. */

@@ -131,7 +131,7 @@ export class Database implements Backend, Host {
   }
 
   annotateLog(): void {
-    this.server().get(Storage).appendOnly.annotate();
+    this.server().get(Storage).appendOnly.writer.annotate();
   }
 
   /** Why the server has closed connections whose writes it could not save, if it has. */

@@ -5,7 +5,7 @@ import { VALKEY_VERSION } from "../../base/version.ts";
 import { MasterSession } from "../../replication/protocol/mod.ts";
 import type { Endpoint } from "./address.ts";
 
-const SILENT_LOG = { processId: 0, debug() {}, notice() {}, warning() {} };
+const SILENT_LOG = { notice() {}, warning() {} };
 
 /** A session that logs nothing. `onHeard` gets the number of bytes whenever some arrive. */
 export function silentSession(

@@ -30,8 +30,6 @@ function startReplica(backoff?: ReconnectBackoff) {
     {
       clock: { nowMs: () => 0, monotonicMs: () => 0 },
       log: {
-        processId: 1,
-        debug: () => {},
         notice: () => {},
         warning: () => {},
       },

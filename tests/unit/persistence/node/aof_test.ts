@@ -575,7 +575,7 @@ Deno.test("a shutdown records a ping that replicas got during a sync of the log"
   storage.appendOnly.cron();
   assert.equal(await info(client, "aof_pending_bio_fsync"), "1");
   position.offset += 14;
-  storage.appendOnly.notePosition();
+  storage.appendOnly.writer.notePosition();
   assert.ok(storage.appendOnly.prepareExit(false));
   endSync();
   files.syncGate = undefined;
