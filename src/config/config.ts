@@ -38,12 +38,6 @@ interface Assignment {
   readonly value: string;
 }
 
-/** Failed while setting or applying: which option, and why. */
-interface SetFailure {
-  readonly name: string;
-  readonly reason: string;
-}
-
 /**
  * The configuration: every option's value, and what `CONFIG` does with them.
  *
@@ -198,7 +192,7 @@ export class Config<Own extends Option = never> {
       assignments.push({ entry, value });
     }
     const failure = this.#setAll(assignments);
-    if (failure) return setError(failure.name, failure.reason);
+    if (failure) return failure;
     for (const { entry: { option } } of assignments) {
       if (!option.noop || this.#isDefault(option)) continue;
       const { reason } = noEffect([option.name], option.noop);
@@ -374,8 +368,8 @@ export class Config<Own extends Option = never> {
     return request.isLoading && option.isDeniedLoading ? LOADING : null;
   }
 
-  /** Sets, then applies. On failure every option has its old value again. */
-  #setAll(assignments: readonly Assignment[]): SetFailure | null {
+  /** Sets, then applies. On failure, returns the error, and every option has its old value again. */
+  #setAll(assignments: readonly Assignment[]): string | null {
     const before = assignments.map(({ entry }) => this.text(entry.option));
     /** Listeners to call, each with the option it is called for. */
     const pending = new Map<Apply, string>();
@@ -385,7 +379,7 @@ export class Config<Own extends Option = never> {
       const error = this.assign(option, splitValue(option, value));
       if (error) {
         this.#restore(assignments.slice(0, index + 1), before, []);
-        return { name, reason: error };
+        return setError(name, error);
       }
       if (isUnchanged(option, rawBefore, this.#raw.get(option))) continue;
       for (const listener of this.#listeners.get(option) ?? []) {
@@ -401,7 +395,7 @@ export class Config<Own extends Option = never> {
         `CONFIG SET could not apply ${name}, and rolls back its changes.`,
       );
       this.#restore(assignments, before, [...pending.keys()]);
-      return { name, reason };
+      return setError(name, reason);
     }
     return null;
   }

@@ -30,7 +30,7 @@ export interface OptionGroup {
 }
 
 /** The options that this layer declares. Others add theirs to these groups, or add groups. */
-const OWN_GROUPS: readonly OptionGroup[] = [
+const OWN_GROUPS = [
   {
     title: "Listening, connections and clients",
     options: [
@@ -66,24 +66,16 @@ const OWN_GROUPS: readonly OptionGroup[] = [
     options: [...special("replicaof"), ...REPLICATION_OPTIONS],
   },
   { title: "Cluster", options: SHARED_CLUSTER_OPTIONS },
-];
+] as const satisfies readonly OptionGroup[];
 
 const LAST_GROUP: OptionGroup = {
   title: "Other options of Redis 8 and Valkey 9",
   options: FOREIGN_OPTIONS,
 };
 
-type ServerOption = (
-  | typeof SPECIAL_OPTIONS
-  | typeof NETWORK_OPTIONS
-  | typeof TLS_OPTIONS
-  | typeof SERVER_OPTIONS
-  | typeof MEMORY_OPTIONS
-  | typeof PERSISTENCE_OPTIONS
-  | typeof REPLICATION_OPTIONS
-  | typeof SHARED_CLUSTER_OPTIONS
-  | typeof FOREIGN_OPTIONS
-)[number];
+type ServerOption =
+  | typeof OWN_GROUPS[number]["options"][number]
+  | typeof FOREIGN_OPTIONS[number];
 
 /** The name of one of the server's options, never an alias. */
 export type OptionName<Own extends Option = never> =
@@ -118,7 +110,7 @@ export class OptionTable {
   readonly #entryByName: ReadonlyMap<string, OptionEntry>;
 
   constructor(added: readonly OptionGroup[]) {
-    const all = [...OWN_GROUPS, ...added, LAST_GROUP];
+    const all: OptionGroup[] = [...OWN_GROUPS, ...added, LAST_GROUP];
     this.groups = [...new Set(all.map(({ title }) => title))].map((title) => ({
       title,
       scope: all.find((one) => one.title === title)!.scope ?? "node",

@@ -86,14 +86,11 @@ async function describe(archive: Archive, snapshot: SnapshotName) {
     time: timeText(timeMs),
     offset,
   };
-  try {
-    const { engine, source, files } = await archive.readSnapshot(snapshot);
-    const bytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-    return { ...place, engine, source, bytes };
-  } catch (error) {
-    if (!(error instanceof Damage)) throw error;
-    return { ...place, damage: error.message };
-  }
+  const header = await archive.readSnapshot(snapshot).catch(asDamage);
+  if (header instanceof Damage) return { ...place, damage: header.message };
+  const { engine, source, files } = header;
+  const bytes = files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  return { ...place, engine, source, bytes };
 }
 
 /** Prints the snapshots, the logs and the times that can be restored. */

@@ -20,6 +20,8 @@ const POLL_MS = 500;
 export class ClusterView {
   readonly lines: readonly NodeLine[];
   readonly shards: readonly Shard[];
+  /** Of all nodes that have answered. */
+  readonly reports: readonly Report[];
   readonly #answers: ReadonlyMap<string, Report | ProbeFailure>;
 
   constructor(
@@ -29,6 +31,7 @@ export class ClusterView {
     this.lines = lines;
     this.shards = shardsOf(lines);
     this.#answers = answers;
+    this.reports = this.reportsOf(lines);
   }
 
   /** The reports of those of the nodes that have answered. */
@@ -48,12 +51,12 @@ export class ClusterView {
 
   nameOf(line: NodeLine): string {
     return this.#answers.get(line.id)!.address.name ??
-      nameOf(line, this.reportsOf(this.lines));
+      nameOf(line, this.reports);
   }
 
   /** The node that is recorded as a shard's preferred master; of several, one that runs. */
   preferredOf({ nodes }: Shard): NodeLine | undefined {
-    const [first] = this.reportsOf(this.lines);
+    const [first] = this.reports;
     const preferred = nodes.filter((line) =>
       (this.reportOf(line) ?? first)?.preferences.get(line.id)
     );

@@ -33,7 +33,7 @@ export function diagnose(view: ClusterView): Finding[] {
     ...ofBalance(view, serving),
   ];
   const problems = findings.filter(({ level }) => level === "Problem");
-  const down = view.reportsOf(view.lines).find((one) => !one.isClusterOk);
+  const down = view.reports.find((one) => !one.isClusterOk);
   if (problems.length === 0 && down !== undefined) {
     const text = `${down.name} reports cluster_state:fail`;
     problems.push(problem(text, "Its log says why"));
@@ -88,7 +88,7 @@ function* ofNodes(view: ClusterView): Iterable<Finding> {
 
 /** What nodes report in their own words, whether or not their shard has a master. */
 function* ofOwnReports(view: ClusterView): Iterable<Finding> {
-  for (const { info, name } of view.reportsOf(view.lines)) {
+  for (const { info, name } of view.reports) {
     for (const field of ["cluster_shard_problem", "cluster_catalog_problem"]) {
       const text = info.get(field).replace(/\.$/, "").replace(
         /[\da-f]{40}/g,
@@ -143,7 +143,7 @@ export function* ofConsistency(view: ClusterView): Iterable<Finding> {
 
 /** The store lists a node as running even if the others cannot connect to it. */
 function* ofBus(view: ClusterView): Iterable<Finding> {
-  const reports = view.reportsOf(view.lines);
+  const reports = view.reports;
   const unconnected = new Map(reports.map(({ self, lines }) => [
     self.id,
     new Set(lines.filter((line) => !line.isConnected).map(({ id }) => id)),
@@ -174,7 +174,7 @@ function* ofStore(view: ClusterView): Iterable<Finding> {
     unwritable: "Check its free space, and etcd's alarms",
   };
   for (const [state, cure] of Object.entries(cures)) {
-    const names = view.reportsOf(view.lines)
+    const names = view.reports
       .filter(({ info }) => info.get("cluster_store_state") === state)
       .map(({ name }) => name);
     if (names.length === 0) continue;
@@ -239,7 +239,7 @@ function* ofSlots(view: ClusterView): Iterable<Finding> {
       `Run aikv-cluster ${hasSlots ? "rebalance" : "apply"}`,
     );
   }
-  for (const report of view.reportsOf(view.lines)) {
+  for (const report of view.reports) {
     const { address, migrations, name, self: { openSlots } } = report;
     if (openSlots.length > 0) {
       yield problem(
@@ -296,7 +296,7 @@ function* ofPlacement(
 
 function* ofReleases(view: ClusterView): Iterable<Finding> {
   const groups = Map.groupBy(
-    view.reportsOf(view.lines),
+    view.reports,
     ({ info }) => info.get("aikv_version"),
   );
   if (groups.size < 2) return;

@@ -55,11 +55,10 @@ async function findingsOf(
   { connections }: AdminParts,
   view: ClusterView,
 ): Promise<Finding[]> {
-  const reports = view.reportsOf(view.lines);
   return [
     ...diagnose(view),
-    ...await compareUsers(connections, reports),
-    ...await slowScripts(connections, reports),
+    ...await compareUsers(connections, view.reports),
+    ...await slowScripts(connections, view.reports),
   ];
 }
 

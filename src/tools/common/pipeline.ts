@@ -243,14 +243,18 @@ export class Pipeline {
   }
 }
 
+/** The text of a reply that is an error. */
+export function errorIn(reply: Uint8Array | undefined): Text | undefined {
+  return reply && isError(reply) ? toText(lineOf(reply)) : undefined;
+}
+
 /**
  * The first error among the replies that EXEC passes on, or of EXEC itself. A
  * transaction that has not been run is an error, too.
  */
 export function errorWithin(reply: Uint8Array): Text | undefined {
-  if (isError(reply)) return toText(lineOf(reply));
+  if (isError(reply)) return errorIn(reply);
   const elements = elementsOf(reply);
   if (elements === undefined) return "the transaction was not run";
-  const error = elements.find(isError);
-  return error === undefined ? undefined : toText(lineOf(error));
+  return errorIn(elements.find(isError));
 }

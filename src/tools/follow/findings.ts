@@ -2,7 +2,7 @@
 
 import type { Screen } from "../common/screen.ts";
 import { type Finding, type Found, KINDS } from "./finding.ts";
-import { isWaived, type MovingOptions } from "./options.ts";
+import type { MovingOptions } from "./options.ts";
 import { EXIT } from "./parts.ts";
 
 const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
@@ -15,13 +15,13 @@ const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
 
 function lineOf({ text, risk }: Finding, options: MovingOptions): string {
   if (risk === undefined) return `  - ${text}`;
-  const hint = isWaived(options, risk) ? "waived" : `--waive ${risk}`;
+  const hint = options.waived.has(risk) ? "waived" : `--waive ${risk}`;
   return `  - ${text} (${hint})`;
 }
 
 function obstacles(findings: Found, options: MovingOptions): Found {
   return findings.filter(({ kind, risk }) =>
-    kind === "stop" || risk !== undefined && !isWaived(options, risk)
+    kind === "stop" || risk !== undefined && !options.waived.has(risk)
   );
 }
 

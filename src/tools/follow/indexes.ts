@@ -4,8 +4,8 @@ import { toText } from "../../base/byte_string.ts";
 import { byteStringsOf, type Server, ServerError } from "../common/server.ts";
 import type { ServerFacts } from "./facts.ts";
 import { modulesOf } from "./modules.ts";
-import { isWaived, type MovingOptions } from "./options.ts";
-import type { MovingParts } from "./parts.ts";
+import type { MovingOptions } from "./options.ts";
+import type { Move } from "./parts.ts";
 
 /** The option that lets an AiKv load a snapshot without the indexes that it does not support. */
 export const SKIP_OPTION = "rdb-skip-unsupported-module-data";
@@ -22,7 +22,7 @@ export function needsSkipOption(
 ): boolean {
   return !from.info.isAikv && modulesOf(from.info).length > 0 &&
     to.settings.get(SKIP_OPTION) === "no" &&
-    (isWaived(options, "indexes") || isWaived(options, "modules"));
+    (options.waived.has("indexes") || options.waived.has("modules"));
 }
 
 /**
@@ -30,10 +30,7 @@ export function needsSkipOption(
  * if there is one and it is not waived. A Redis is sent no indexes, so they must be created there.
  */
 export async function compareIndexes(
-  { screen, sleep }: Pick<MovingParts, "screen" | "sleep">,
-  from: Server,
-  to: Server,
-  options: MovingOptions,
+  { from, to, options, screen, sleep }: Move<Server>,
 ): Promise<string | undefined> {
   const info = await from.info();
   const hasSearch = info.isAikv || modulesOf(info).includes("search");
@@ -58,7 +55,7 @@ export async function compareIndexes(
       return void screen.line(problem);
     }
   }
-  if (isWaived(options, "indexes")) {
+  if (options.waived.has("indexes")) {
     return void screen.line(`${problem} (waived)`);
   }
   return `${problem} To switch anyway and create them afterwards, add --waive indexes.`;

@@ -33,7 +33,7 @@ import {
   urlOf,
 } from "./link.ts";
 import type { MovingOptions } from "./options.ts";
-import { EXIT, type MovingParts } from "./parts.ts";
+import { EXIT, type Move, type MovingParts } from "./parts.ts";
 import { Progress, type SyncStatus } from "./progress.ts";
 import { passReceipts } from "./receipts.ts";
 import { SwitchError, switchOver } from "./switch.ts";
@@ -67,6 +67,9 @@ const UNLINKED_MS_MAX = 60_000;
 /** Time for the old server to begin following the new one. */
 const WAY_BACK_MS_MAX = 15_000;
 
+/** Makes the new server what it was. */
+type Undo = () => Promise<void>;
+
 /** Moves as the options say; resolves to the exit code. */
 export async function move(
   parts: MovingParts,
@@ -76,7 +79,7 @@ export async function move(
   using to = new Server(options.to, parts.connect);
   try {
     const isClustered = (await to.info()).number("cluster_enabled") === 1;
-    if (!isClustered) return await new Move(parts, options, from, to).run();
+    if (!isClustered) return await moveServer({ ...parts, options, from, to });
     // It takes the table of all commands.
     const { moveCluster } = await import("./cluster/mod.ts");
     return await moveCluster(parts, options);
@@ -91,238 +94,228 @@ export async function move(
   }
 }
 
-class Move {
-  readonly #parts: MovingParts;
-  readonly #screen: Screen;
-  readonly #options: MovingOptions;
-  readonly #from: Server;
-  readonly #to: Server;
-  /** Makes the new server what it was, if it follows because of this. */
-  #stopFollowing = async () => {};
-
-  constructor(
-    parts: MovingParts,
-    options: MovingOptions,
-    from: Server,
-    to: Server,
-  ) {
-    this.#parts = parts;
-    this.#screen = parts.screen;
-    this.#options = options;
-    this.#from = from;
-    this.#to = to;
+async function moveServer(parts: Move<Server>): Promise<number> {
+  const { from, to, options, screen } = parts;
+  const { isSwitching } = options;
+  const [old, fresh] = await factsOfBoth(from, to, isSwitching);
+  screen.line(`Old: ${from.name}, ${sizeText(old.info)}`);
+  screen.line(`New: ${to.name}, ${sizeText(fresh.info)}`);
+  if (isFollowing(fresh.info, old.info, options.to)) {
+    screen.line(
+      "The old server is already a replica of the new one. To switch back, swap --from and --to.",
+    );
+    return isSwitching ? EXIT.done : EXIT.checkFailed;
   }
-
-  async run(): Promise<number> {
-    const { isSwitching } = this.#options;
-    const [from, to] = await factsOfBoth(this.#from, this.#to, isSwitching);
-    this.#screen.line(`Old: ${this.#from.name}, ${sizeText(from.info)}`);
-    this.#screen.line(`New: ${this.#to.name}, ${sizeText(to.info)}`);
-    if (isFollowing(to.info, from.info, this.#options.to)) {
-      this.#screen.line(
-        "The old server is already a replica of the new one. To switch back, swap --from and --to.",
-      );
-      return isSwitching ? EXIT.done : EXIT.checkFailed;
-    }
-    const findings = [
-      ...check(from, to, this.#options),
-      ...datatypeNotes(from.info, to.info),
-    ];
-    const exitCode = printFindings(this.#screen, findings, this.#options);
-    if (exitCode !== undefined) return exitCode;
-    if (needsModuleFormat(from, to)) await useModuleFormat(this.#from);
-    if (isSwitching && needsModuleFormat(to, from)) {
-      await useModuleFormat(this.#to);
-      this.#screen.line(
-        `To allow switching back, the new server was set to ${MODULE_SETTING}.`,
-      );
-    }
-    if (needsSkipOption(from, to, this.#options)) {
-      await this.#to.callIdempotent("CONFIG", "SET", SKIP_OPTION, "yes");
-      this.#screen.line(
-        `The new server was set to ${SKIP_OPTION} yes. Its log names what it skips.`,
-      );
-    }
-    await this.#follow(from.info, to.info);
-    return await this.#watch() ?? await this.#switch();
+  const findings = [
+    ...check(old, fresh, options),
+    ...datatypeNotes(old.info, fresh.info),
+  ];
+  const exitCode = printFindings(screen, findings, options);
+  if (exitCode !== undefined) return exitCode;
+  if (needsModuleFormat(old, fresh)) await useModuleFormat(from);
+  if (isSwitching && needsModuleFormat(fresh, old)) {
+    await useModuleFormat(to);
+    screen.line(
+      `To allow switching back, the new server was set to ${MODULE_SETTING}.`,
+    );
   }
+  if (needsSkipOption(old, fresh, options)) {
+    await to.callIdempotent("CONFIG", "SET", SKIP_OPTION, "yes");
+    screen.line(
+      `The new server was set to ${SKIP_OPTION} yes. Its log names what it skips.`,
+    );
+  }
+  const undo = await follow(parts, old.info, fresh.info);
+  return await watch(parts, undo) ?? await cutOver(parts);
+}
 
-  /** Has the new server follow the old one. */
-  async #follow(fromInfo: Info, toInfo: Info): Promise<void> {
-    const to = this.#to;
-    const { from } = this.#options;
-    if (isFollowing(fromInfo, toInfo, from)) {
-      this.#screen.line("The new server is already a replica of the old one.");
-      return;
-    }
-    const settings = await prepareLink(to, from);
-    const master = toInfo.get("role") === "slave"
-      ? [toInfo.get("master_host"), toInfo.get("master_port")]
-      : ["NO", "ONE"];
-    this.#stopFollowing = async () => {
-      await to.callIdempotent("REPLICAOF", ...master);
+/** Has the new server follow the old one. Resolves to the way back, unless it did already. */
+async function follow(
+  parts: Move<Server>,
+  fromInfo: Info,
+  toInfo: Info,
+): Promise<Undo | undefined> {
+  const { to, options, screen } = parts;
+  const { from } = options;
+  if (isFollowing(fromInfo, toInfo, from)) {
+    screen.line("The new server is already a replica of the old one.");
+    return undefined;
+  }
+  const settings = await prepareLink(to, from);
+  const master = toInfo.get("role") === "slave"
+    ? [toInfo.get("master_host"), toInfo.get("master_port")]
+    : ["NO", "ONE"];
+  await to.callIdempotent("REPLICAOF", fromText(from.host), `${from.port}`)
+    .catch(async (error) => {
       await restoreLink(to, settings);
-    };
-    await to.callIdempotent("REPLICAOF", fromText(from.host), `${from.port}`)
-      .catch(async (error) => {
-        await restoreLink(to, settings);
-        throw error;
-      });
-  }
-
-  /** Shows how things stand; undefined when it is time to switch. */
-  async #watch(): Promise<number | undefined> {
-    const { clock, sleep, isInterrupted } = this.#parts;
-    const progress = new Progress();
-    let wasInSync = false;
-    let seenMs = clock.monotonicMs();
-    let linkedMs = seenMs;
-    let wasLinked = false;
-    for (; !isInterrupted(); await sleep(POLL_MS)) {
-      let status: SyncStatus;
-      let info: Info;
-      try {
-        // In this order the new one never seems to be ahead.
-        info = await this.#from.info();
-        const toInfo = await this.#to.info();
-        status = progress.add(clock.monotonicMs(), info, toInfo);
-        if (status.isInSync) checkHistory(info, toInfo);
-      } catch (error) {
-        const isAbsent = error instanceof ServerError && error.isAbsence;
-        const absenceMs = clock.monotonicMs() - seenMs;
-        if (!isAbsent || absenceMs > ABSENCE_MS_MAX) throw error;
-        this.#screen.status(error.message, error.message);
-        continue;
-      }
-      seenMs = clock.monotonicMs();
-      this.#screen.status(status.phase, status.text);
-      if (status.advice !== undefined) this.#screen.line(status.advice);
-      if (status.phase === "independent") {
-        this.#screen.line(
-          "The new server was made a master by a command or a restart. Run this command again to restart replication.",
-        );
-        return EXIT.unusable;
-      }
-      if (status.phase !== "connecting") {
-        linkedMs = seenMs;
-        wasLinked = true;
-      } else if (seenMs - linkedMs > UNLINKED_MS_MAX) {
-        return await this.#giveUp(wasLinked);
-      }
-      if (status.isHopeless) return await this.#giveUp(false);
-      if (status.isInSync && !wasInSync) {
-        wasInSync = true;
-        const exitCode = await this.#onSync(info);
-        if (exitCode !== "watch") return exitCode;
-      }
-    }
-    this.#screen.line(
-      "Monitoring stopped; the new server continues to replicate.",
-    );
-    return wasInSync ? EXIT.done : EXIT.interrupted;
-  }
-
-  /** The new server does not reach the old one any more, or never did. */
-  async #giveUp(wasLinked: boolean): Promise<number> {
-    if (wasLinked) {
-      this.#screen.line(
-        "The new server lost its connection to the old one and keeps retrying. Run this command again to resume monitoring.",
-      );
-    } else {
-      await this.#stopFollowing();
-      this.#screen.line(
-        "Giving up: the new server cannot replicate from the old one, so replication was stopped.",
-      );
-    }
-    return EXIT.unusable;
-  }
-
-  /** Continues once the new server has everything. */
-  async #onSync(from: Info): Promise<number | undefined | "watch"> {
-    const problem = await compareIndexes(
-      this.#parts,
-      this.#from,
-      this.#to,
-      this.#options,
-    );
-    if (problem !== undefined) throw new SwitchError(problem);
-    const text = `In sync: the new server has all ${count(from.keys, "key")}.`;
-    if (this.#options.isSwitching) {
-      this.#screen.line(text);
-      return undefined;
-    }
-    const advice = await this.#cutoverProblem() ??
-      "It is safe to switch: run the same command with --switch.";
-    this.#screen.line(`${text} ${advice}`);
-    return this.#options.endsInSync ? EXIT.done : "watch";
-  }
-
-  async #cutoverProblem(): Promise<string | undefined> {
-    const options = this.#options;
-    const facts = await factsOfBoth(this.#from, this.#to, options.isSwitching);
-    return cutoverProblem(checkCutover(...facts, options), options);
-  }
-
-  async #switch(): Promise<number> {
-    const from = this.#from;
-    const to = this.#to;
-    const options = this.#options;
-    const address = addressOfNew(await from.info(), await to.info(), options);
-    if (address === undefined) {
-      throw new SwitchError(
-        `The old server cannot reach the new one at ${options.to.host}. For --to, use an address that the old server can reach.`,
-      );
-    }
-    const settings = await prepareLink(from, options.to);
-    const heldMs = await switchOver(
-      { ...this.#parts, from, to },
-      address,
-      options.holdMs,
-      () => this.#cutoverProblem(),
-    ).catch(async (error) => {
-      await restoreLink(from, settings);
       throw error;
     });
-    this.#screen.line(
-      `Switched: ${to.name} is the master. Writes were paused for ${
-        Math.ceil(heldMs)
-      } ms.`,
-    );
-    await passReceipts(from, to);
-    await this.#confirmWayBack(address);
-    // Each writes its role to its configuration file.
-    await to.callIdempotent("CONFIG", "REWRITE").catch(ignoreServerError);
-    await from.callIdempotent("CONFIG", "REWRITE").catch((error) => {
-      ignoreServerError(error);
-      this.#screen.line(
-        `${from.name} has no writable configuration file, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}".`,
-      );
-    });
-    return EXIT.done;
-  }
+  return async () => {
+    await to.callIdempotent("REPLICAOF", ...master);
+    await restoreLink(to, settings);
+  };
+}
 
-  /** Says whether the old server follows the new one now. */
-  async #confirmWayBack(address: Address): Promise<void> {
-    const { clock, sleep } = this.#parts;
-    const { from, to } = this.#options;
-    const deadlineMs = clock.monotonicMs() + WAY_BACK_MS_MAX;
-    while (clock.monotonicMs() < deadlineMs) {
-      const info = await this.#from.info().catch(() => undefined);
-      if (info?.get("master_link_status") === "up") {
-        this.#screen.line(
-          "The old server is now its replica, so you can switch back with " +
-            `--from ${urlOf({ ...to, ...address })} --to ${
-              urlOf(from)
-            } --switch`,
-        );
-        return;
-      }
-      await sleep(POLL_MS);
+/** Shows how things stand; undefined when it is time to switch. */
+async function watch(
+  parts: Move<Server>,
+  undo?: Undo,
+): Promise<number | undefined> {
+  const { from, to, screen, clock, sleep, isInterrupted } = parts;
+  const progress = new Progress();
+  let wasInSync = false;
+  let seenMs = clock.monotonicMs();
+  let linkedMs = seenMs;
+  let wasLinked = false;
+  for (; !isInterrupted(); await sleep(POLL_MS)) {
+    let status: SyncStatus;
+    let info: Info;
+    try {
+      // In this order the new one never seems to be ahead.
+      info = await from.info();
+      const toInfo = await to.info();
+      status = progress.add(clock.monotonicMs(), info, toInfo);
+      if (status.isInSync) checkHistory(info, toInfo);
+    } catch (error) {
+      const isAbsent = error instanceof ServerError && error.isAbsence;
+      const absenceMs = clock.monotonicMs() - seenMs;
+      if (!isAbsent || absenceMs > ABSENCE_MS_MAX) throw error;
+      screen.status(error.message, error.message);
+      continue;
     }
-    this.#screen.line(
-      `The old server is not yet replicating from the new one at ${address.host}:${address.port}; see its log for the reason. Until it is, switching back would lose new writes.`,
+    seenMs = clock.monotonicMs();
+    screen.status(status.phase, status.text);
+    if (status.advice !== undefined) screen.line(status.advice);
+    if (status.phase === "independent") {
+      screen.line(
+        "The new server was made a master by a command or a restart. Run this command again to restart replication.",
+      );
+      return EXIT.unusable;
+    }
+    if (status.phase !== "connecting") {
+      linkedMs = seenMs;
+      wasLinked = true;
+    } else if (seenMs - linkedMs > UNLINKED_MS_MAX) {
+      return await giveUp(screen, wasLinked, undo);
+    }
+    if (status.isHopeless) return await giveUp(screen, false, undo);
+    if (status.isInSync && !wasInSync) {
+      wasInSync = true;
+      const exitCode = await onSync(parts, info);
+      if (exitCode !== "watch") return exitCode;
+    }
+  }
+  screen.line(
+    "Monitoring stopped; the new server continues to replicate.",
+  );
+  return wasInSync ? EXIT.done : EXIT.interrupted;
+}
+
+/** The new server does not reach the old one any more, or never did. */
+async function giveUp(
+  screen: Screen,
+  wasLinked: boolean,
+  undo?: Undo,
+): Promise<number> {
+  if (wasLinked) {
+    screen.line(
+      "The new server lost its connection to the old one and keeps retrying. Run this command again to resume monitoring.",
+    );
+  } else {
+    await undo?.();
+    screen.line(
+      "Giving up: the new server cannot replicate from the old one, so replication was stopped.",
     );
   }
+  return EXIT.unusable;
+}
+
+/** Continues once the new server has everything. */
+async function onSync(
+  parts: Move<Server>,
+  { keys }: Info,
+): Promise<number | undefined | "watch"> {
+  const { options, screen } = parts;
+  const problem = await compareIndexes(parts);
+  if (problem !== undefined) throw new SwitchError(problem);
+  const text = `In sync: the new server has all ${count(keys, "key")}.`;
+  if (options.isSwitching) {
+    screen.line(text);
+    return undefined;
+  }
+  const advice = await findCutoverProblem(parts) ??
+    "It is safe to switch: run the same command with --switch.";
+  screen.line(`${text} ${advice}`);
+  return options.endsInSync ? EXIT.done : "watch";
+}
+
+async function findCutoverProblem(
+  parts: Move<Server>,
+): Promise<string | undefined> {
+  const { from, to, options } = parts;
+  const facts = await factsOfBoth(from, to, options.isSwitching);
+  return cutoverProblem(checkCutover(...facts, options), options);
+}
+
+async function cutOver(parts: Move<Server>): Promise<number> {
+  const { from, to, options, screen } = parts;
+  const address = addressOfNew(await from.info(), await to.info(), options);
+  if (address === undefined) {
+    throw new SwitchError(
+      `The old server cannot reach the new one at ${options.to.host}. For --to, use an address that the old server can reach.`,
+    );
+  }
+  const settings = await prepareLink(from, options.to);
+  const heldMs = await switchOver(
+    parts,
+    address,
+    options.holdMs,
+    () => findCutoverProblem(parts),
+  ).catch(async (error) => {
+    await restoreLink(from, settings);
+    throw error;
+  });
+  screen.line(
+    `Switched: ${to.name} is the master. Writes were paused for ${
+      Math.ceil(heldMs)
+    } ms.`,
+  );
+  await passReceipts(from, to);
+  await confirmWayBack(parts, address);
+  // Each writes its role to its configuration file.
+  await to.callIdempotent("CONFIG", "REWRITE").catch(ignoreServerError);
+  await from.callIdempotent("CONFIG", "REWRITE").catch((error) => {
+    ignoreServerError(error);
+    screen.line(
+      `${from.name} has no writable configuration file, so it will not be a replica after a restart: start it with --replicaof "${address.host} ${address.port}".`,
+    );
+  });
+  return EXIT.done;
+}
+
+/** Says whether the old server follows the new one now. */
+async function confirmWayBack(
+  parts: Move<Server>,
+  address: Address,
+): Promise<void> {
+  const { from, options, screen, clock, sleep } = parts;
+  const deadlineMs = clock.monotonicMs() + WAY_BACK_MS_MAX;
+  while (clock.monotonicMs() < deadlineMs) {
+    const info = await from.info().catch(() => undefined);
+    if (info?.get("master_link_status") === "up") {
+      screen.line(
+        "The old server is now its replica, so you can switch back with " +
+          `--from ${urlOf({ ...options.to, ...address })} --to ${
+            urlOf(options.from)
+          } --switch`,
+      );
+      return;
+    }
+    await sleep(POLL_MS);
+  }
+  screen.line(
+    `The old server is not yet replicating from the new one at ${address.host}:${address.port}; see its log for the reason. Until it is, switching back would lose new writes.`,
+  );
 }
 
 function sizeText(info: Info): string {

@@ -31,22 +31,13 @@ export interface MovingOptions {
   readonly to: Endpoint;
   readonly isSwitching: boolean;
   readonly isReplacing: boolean;
-  readonly isForced: boolean;
-  /** Warnings that do not stop the move, even without `--force`. */
+  /** Warnings that do not stop the move: with `--force`, all. */
   readonly waived: ReadonlySet<Risk>;
   readonly endsInSync: boolean;
   readonly onlyChecks: boolean;
   /** Longest time that writes are held back by the switch. */
   readonly holdMs: number;
   readonly tls: TlsPaths;
-}
-
-/** Whether the operator has accepted a risk. */
-export function isWaived(
-  { isForced, waived }: MovingOptions,
-  risk: Risk,
-): boolean {
-  return isForced || waived.has(risk);
 }
 
 export const USAGE = `Usage: aikv-follow --from URL --to URL [OPTION]...
@@ -101,7 +92,7 @@ export function parseOptions(
     flags: FLAGS,
     repeatable: NAMES,
   });
-  const waived = new Set(values.all("--waive").map(riskOf));
+  const waived = values.all("--waive").map(riskOf);
   const endpoint = (name: string, variable: string) =>
     parseEndpoint(name, values.need(name), environment(variable));
   return {
@@ -109,8 +100,7 @@ export function parseOptions(
     to: endpoint("--to", "AIKV_TO_PASSWORD"),
     isSwitching: values.has("--switch"),
     isReplacing: values.has("--replace"),
-    isForced: values.has("--force"),
-    waived,
+    waived: new Set(values.has("--force") ? RISKS : waived),
     endsInSync: values.has("--until-synced"),
     onlyChecks: values.has("--check"),
     holdMs: holdMs(values.get("--hold")),

@@ -4,6 +4,7 @@ import type { Clock, Stream } from "../../base/interfaces.ts";
 import type { Endpoint } from "../common/address.ts";
 import type { Screen } from "../common/screen.ts";
 import type { Connect } from "../common/server.ts";
+import type { MovingOptions } from "./options.ts";
 
 /** Exit codes of the program; scripts know them. */
 export const EXIT = {
@@ -27,4 +28,11 @@ export interface MovingParts {
   sleep(durationMs: number): Promise<void>;
   /** The user wants to end the program. */
   isInterrupted(): boolean;
+}
+
+/** A migration between two servers, or two clusters. */
+export interface Move<Side> extends MovingParts {
+  readonly options: MovingOptions;
+  readonly from: Side;
+  readonly to: Side;
 }

@@ -18,7 +18,6 @@
  */
 
 import { fromText } from "../../base/byte_string.ts";
-import type { Clock } from "../../base/interfaces.ts";
 import type { Address } from "../common/address.ts";
 import { awaitDisk } from "../common/disk.ts";
 import {
@@ -28,16 +27,13 @@ import {
   ServerError,
 } from "../common/server.ts";
 import { count } from "../common/words.ts";
+import type { Move } from "./parts.ts";
 
 /** The old and the new side of a cutover, which are servers or clusters, and its time. */
-export interface Cutover<Side = Server> {
-  readonly from: Side;
-  readonly to: Side;
-  readonly clock: Clock;
-  sleep(durationMs: number): Promise<void>;
-  /** The user wants to end the program. */
-  isInterrupted(): boolean;
-}
+export type Cutover<Side = Server> = Pick<
+  Move<Side>,
+  "from" | "to" | "clock" | "sleep" | "isInterrupted"
+>;
 
 /** The switch did not happen; the message says why, and whether all is as before. */
 export class SwitchError extends Error {

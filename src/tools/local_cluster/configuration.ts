@@ -78,7 +78,7 @@ export type NodeSettings =
 
 /** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
 export function readConfiguration(files: Files, text: string): NodeSettings {
-  const { config, directives } = load(files, text);
+  const { config, directives } = loadConfiguration(files, text);
   const { values } = config.of([
     ...PERSISTENCE_OPTIONS,
     ...REPLICATION_OPTIONS,
@@ -88,16 +88,7 @@ export function readConfiguration(files: Files, text: string): NodeSettings {
 }
 
 /** The configuration that a node would make of a text. Throws {@linkcode ConfigurationError}. */
-export function loadConfiguration(files: Files, text: string): Config {
-  return load(files, text).config;
-}
-
-/** Whether a text, or a file that it includes, defines a user. Throws {@linkcode ConfigurationError}. */
-export function definesUser(files: Files, text: string, name: string): boolean {
-  return load(files, text).directives.users.some(([one]) => one === name);
-}
-
-function load(
+export function loadConfiguration(
   files: Files,
   text: string,
 ): { config: Config; directives: Loader["directives"] } {

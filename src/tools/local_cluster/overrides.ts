@@ -112,7 +112,7 @@ function wishesOf(
   files: Files,
   directives: readonly Directive[],
 ): Map<string, Wish> {
-  const config = loadConfiguration(files, withDirectives("", directives));
+  const { config } = loadConfiguration(files, withDirectives("", directives));
   const wishes = new Map<string, Wish>();
   for (const [option] of directives) {
     const spec = config.table.find(option)?.option;

@@ -22,8 +22,7 @@ export class Service {
   #supervisors: NodeSupervisor[] = [];
   /** Those of removed nodes, whose processes may still be ending. */
   readonly #retired: NodeSupervisor[] = [];
-  readonly #whenEnded: Promise<void>;
-  #noteEnd = () => {};
+  readonly #ended = Promise.withResolvers<void>();
   /** All nodes have served: what fails now may get better. */
   #isProven = false;
   /** Replication was reported as broken, and "Ready" is still to be logged. */
@@ -35,7 +34,6 @@ export class Service {
   constructor(host: Host, folder: ClusterFolder) {
     this.#host = host;
     this.#folder = folder;
-    this.#whenEnded = new Promise((resolve) => this.#noteEnd = resolve);
   }
 
   /**
@@ -45,10 +43,10 @@ export class Service {
   async run(): Promise<string | undefined> {
     try {
       // Nodes that have ended need not be waited for any more.
-      await Promise.race([this.#whenEnded, this.#serve()]);
+      await Promise.race([this.#ended.promise, this.#serve()]);
     } catch (error) {
       this.end();
-      if (this.#supervisors.length > 0) await this.#whenEnded;
+      if (this.#supervisors.length > 0) await this.#ended.promise;
       throw error;
     }
     return this.#failure;
@@ -87,7 +85,7 @@ export class Service {
     if (supervisors.some(({ isRunning }) => isRunning)) return;
     // One that is about to start again would be alone: all others were shut down.
     this.end();
-    this.#noteEnd();
+    this.#ended.resolve();
   }
 
   // ----------------------------------------------------------------- cluster
@@ -102,7 +100,7 @@ export class Service {
       }
       await this.#host.sleep(LOOK_MS);
     }
-    await this.#whenEnded;
+    await this.#ended.promise;
   }
 
   /** The nodes that the folder has. Throws what is wrong with it, but not once nodes run. */

@@ -16,18 +16,16 @@ const STEADY_MS = 60_000;
 const LOG_BYTES = 4096;
 
 /** Supervises one process. */
-export abstract class Supervisor {
-  readonly #host: Host;
+export abstract class Supervisor<OwnHost extends Host = Host> {
+  protected readonly host: OwnHost;
   readonly #name: string;
-  #program: RunningProgram | undefined = undefined;
+  protected program: RunningProgram | undefined = undefined;
   #isEnding = false;
-  readonly #whenEnding: Promise<void>;
-  #endPause = () => {};
+  readonly #ending = Promise.withResolvers<void>();
 
-  constructor(host: Host, name: string) {
-    this.#host = host;
+  constructor(host: OwnHost, name: string) {
+    this.host = host;
     this.#name = name;
-    this.#whenEnding = new Promise((resolve) => this.#endPause = resolve);
   }
 
   protected abstract start(): RunningProgram;
@@ -43,7 +41,7 @@ export abstract class Supervisor {
 
   /** Whether there is a process. */
   get isRunning(): boolean {
-    return this.#program !== undefined;
+    return this.program !== undefined;
   }
 
   /**
@@ -51,14 +49,14 @@ export abstract class Supervisor {
    * @param isHopeless asked with the reason of a failure that may recur: whether to give up
    */
   async run(isHopeless: (reason: string) => boolean): Promise<void> {
-    const { clock, log, sleep } = this.#host;
+    const { clock, log, sleep } = this.host;
     const name = this.#name;
     let pauseMs = PAUSE_MS_MIN;
     while (!this.#isEnding) {
       const startedMs = clock.monotonicMs();
-      const program = this.#program = this.start();
+      const program = this.program = this.start();
       const end = await program.end;
-      this.#program = undefined;
+      this.program = undefined;
       if (this.#isEnding) return;
       const reason = this.reasonOf(program.id, end);
       if (reason === undefined) {
@@ -71,32 +69,30 @@ export abstract class Supervisor {
       log(
         `${name} exited: ${reason}. Restarting it in ${pauseMs / 1000} s.`,
       );
-      await Promise.race([sleep(pauseMs), this.#whenEnding]);
+      await Promise.race([sleep(pauseMs), this.#ending.promise]);
       pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
     }
   }
 
   /** Ends it in an orderly way; the second time, a node does not save its data. */
   end(): void {
-    this.#program?.signal(this.#isEnding ? "SIGINT" : "SIGTERM");
+    this.program?.signal(this.#isEnding ? "SIGINT" : "SIGTERM");
     this.#isEnding = true;
-    this.#endPause();
+    this.#ending.resolve();
   }
 }
 
 /** Supervises the process of one node. */
 export class NodeSupervisor extends Supervisor {
   readonly node: LocalNode;
-  readonly #host: Host;
 
   constructor(host: Host, node: LocalNode) {
     super(host, node.name);
-    this.#host = host;
     this.node = node;
   }
 
   protected override start(): RunningProgram {
-    const { programs, serverPath } = this.#host;
+    const { programs, serverPath } = this.host;
     const { directory, configurationPath } = this.node;
     return programs.start(serverPath, {
       args: [configurationPath],
@@ -121,7 +117,7 @@ export class NodeSupervisor extends Supervisor {
 
   /** Last warning that a process wrote to the node's log. */
   #lastWarning(processId: number): string | undefined {
-    const { files } = this.#host;
+    const { files } = this.host;
     const { directory, settings: { logfile } } = this.node;
     const path = logfile.startsWith("/") ? logfile : `${directory}/${logfile}`;
     const sizeBytes = logfile && files.stat(path)?.sizeBytes;

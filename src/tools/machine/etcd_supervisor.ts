@@ -57,16 +57,13 @@ export async function requireEtcd(
 }
 
 /** Runs etcd with mutual TLS for clients and peers, and restarts it however it ends. */
-export class EtcdSupervisor extends Supervisor {
-  readonly #host: EtcdHost;
+export class EtcdSupervisor extends Supervisor<EtcdHost> {
   readonly #folder: MachineFolder;
   readonly #own: Address;
   #start: EtcdStart;
-  #program: RunningProgram | undefined = undefined;
 
   constructor(host: EtcdHost, folder: MachineFolder, start: EtcdStart) {
     super(host, "etcd");
-    this.#host = host;
     this.#folder = folder;
     this.#own = folder.facts.own;
     this.#start = start;
@@ -78,10 +75,10 @@ export class EtcdSupervisor extends Supervisor {
   }
 
   protected override start(): RunningProgram {
-    const { programs, etcdPath } = this.#host;
+    const { programs, etcdPath } = this.host;
     const variables = Object.entries(this.#settings())
       .map(([name, value]) => [`ETCD_${name}`, value]);
-    return this.#program = programs.start(etcdPath, {
+    return programs.start(etcdPath, {
       args: [],
       directory: this.#folder.path,
       hasOutput: false,
@@ -93,11 +90,11 @@ export class EtcdSupervisor extends Supervisor {
   /** etcd's shutdown can deadlock, and it ignores further signals. Its data survive a kill. */
   override end(): void {
     super.end();
-    const { log, sleep } = this.#host;
+    const { log, sleep } = this.host;
     sleep(SHUTDOWN_MS_MAX).then(() => {
       if (!this.isRunning) return;
       log(`etcd has not stopped in ${SHUTDOWN_MS_MAX / 1000} s. Killing it.`);
-      this.#program!.signal("SIGKILL");
+      this.program!.signal("SIGKILL");
     });
   }
 

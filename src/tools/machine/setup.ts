@@ -7,8 +7,8 @@ import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { type Address, addressText } from "../common/address.ts";
 import { STORE_PREFIX } from "../common/secret_file.ts";
 import {
-  definesUser,
   type Directive,
+  loadConfiguration,
   type NodeSettings,
   readConfiguration,
   withDirectives,
@@ -161,9 +161,10 @@ export function configure(
   const given = settingsOf(parts, options);
   if (!facts.hasJoined || !folder.hasDefaults) {
     const text = withDirectives("", options.directives);
+    const { users } = loadConfiguration(files, text).directives;
     // Protected mode would refuse the other machines.
     const needsPassword = given.protectedMode && given.requirepass === null &&
-      given.aclfile === "" && !definesUser(files, text, DEFAULT_USER);
+      given.aclfile === "" && !users.some(([name]) => name === DEFAULT_USER);
     const password = needsPassword ? clientPassword(secrets[0]) : undefined;
     folder.writeDefaults(defaultsOf(facts, password));
   }

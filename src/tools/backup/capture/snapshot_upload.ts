@@ -26,7 +26,7 @@ import {
   type SnapshotFile,
   type SnapshotName,
 } from "../archive/objects.ts";
-import { Damage, StorageError } from "../errors.ts";
+import { asDamage, Damage, StorageError } from "../errors.ts";
 import type { Chain } from "./chain.ts";
 import type { CaptureParts, ShardLog } from "./shard_log.ts";
 import { type Position, SourceNode } from "./source_node.ts";
@@ -204,17 +204,13 @@ export class SnapshotUpload {
     const { archive } = this.#parts;
     const folder = `${CHAINS}${this.#log.shard.id}/`;
     const last = catalogOf(await archive.storage.list(folder)).snapshots.at(-1);
-    try {
-      const files = last ? (await archive.readSnapshot(last)).files : [];
-      const reusable = files.filter(({ identity, chunks }) =>
-        identity !== "" &&
-        chunks.every((hash) => this.#known.has(chunkName(hash)))
-      );
-      return new Map(reusable.map((file) => [file.identity, file.chunks]));
-    } catch (error) {
-      if (error instanceof Damage) return new Map();
-      throw error;
-    }
+    const header = last && await archive.readSnapshot(last).catch(asDamage);
+    if (header === undefined || header instanceof Damage) return new Map();
+    const reusable = header.files.filter(({ identity, chunks }) =>
+      identity !== "" &&
+      chunks.every((hash) => this.#known.has(chunkName(hash)))
+    );
+    return new Map(reusable.map((file) => [file.identity, file.chunks]));
   }
 
   async #poll<Result>(

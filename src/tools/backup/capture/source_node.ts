@@ -219,6 +219,19 @@ export class SourceNode extends Server {
   }
 }
 
+/** The node in use if it is at the endpoint. Otherwise closes it, and returns one that is. */
+export function nodeAt(
+  endpoint: Endpoint,
+  connect: Connect,
+  inUse: SourceNode | undefined,
+): SourceNode {
+  if (inUse && addressText(inUse.endpoint) === addressText(endpoint)) {
+    return inUse;
+  }
+  inUse?.close();
+  return new SourceNode(endpoint, connect);
+}
+
 /** Asks a node over a connection of its own, and again if that is dropped. */
 export async function askNode<Answer>(
   endpoint: Endpoint,

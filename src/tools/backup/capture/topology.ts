@@ -4,7 +4,7 @@
  */
 
 import { SLOTS } from "../../../base/key_slot.ts";
-import { addressText, type Endpoint } from "../../common/address.ts";
+import type { Endpoint } from "../../common/address.ts";
 import {
   byteStringOf,
   type Connect,
@@ -12,7 +12,7 @@ import {
 } from "../../common/server.ts";
 import { ClusterMap } from "../../common/cluster/cluster_map.ts";
 import { STANDALONE } from "../words.ts";
-import { SourceNode, type Status } from "./source_node.ts";
+import { nodeAt, type SourceNode, type Status } from "./source_node.ts";
 
 /** A shard with the addresses of its nodes. */
 export interface Shard {
@@ -64,14 +64,8 @@ export class Topology {
   }
 
   async #ask(endpoint: Endpoint, hops: number): Promise<readonly Shard[]> {
-    const current = this.#informant?.endpoint;
-    if (
-      current === undefined || addressText(current) !== addressText(endpoint)
-    ) {
-      this.#informant?.close();
-      this.#informant = new SourceNode(endpoint, this.#connect);
-    }
-    const node = this.#informant!;
+    const node = nodeAt(endpoint, this.#connect, this.#informant);
+    this.#informant = node;
     const status = await node.status();
     if (status.shards.length > 0) return await shardsOf(node, status);
     if (status.master === undefined) {

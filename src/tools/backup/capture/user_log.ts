@@ -1,16 +1,15 @@
 /** Archives the ACL users whenever they change. They are in no snapshot and no replication stream. */
 
 import { SETBACK_MS_MAX } from "../../../replication/protocol/mod.ts";
-import type { Endpoint } from "../../common/address.ts";
 import { isUnavailable } from "../../common/disk.ts";
 import { byteStringsOf, ServerError } from "../../common/server.ts";
 import { SKEW_MS_MAX } from "../archive/epochs.ts";
 import type { Moment } from "../archive/objects.ts";
 import { encodeName, type StoredName } from "../archive/stored_names.ts";
 import { userVersions } from "../archive/users.ts";
-import { Damage } from "../errors.ts";
+import { asDamage, Damage } from "../errors.ts";
 import type { CaptureParts } from "./shard_log.ts";
-import { SourceNode } from "./source_node.ts";
+import { nodeAt, type SourceNode } from "./source_node.ts";
 import type { Shard } from "./topology.ts";
 
 /** A version of the users. Its text is undefined if it is corrupt. */
@@ -40,8 +39,8 @@ export class UserLog {
   /** Stores the users of a shard's master, unless they are the latest in the archive. */
   async update(shard: Shard): Promise<void> {
     const { id, master } = shard;
-    const { archive, clocks, guard } = this.#parts;
-    const node = this.#nodeAt(master);
+    const { archive, clocks, connect, guard } = this.#parts;
+    const node = this.#node = nodeAt(master, connect, this.#node);
     const isFirst = this.#stored === undefined;
     const stored = this.#stored ??= await this.#readLatest();
     const users = await this.#usersOf(node);
@@ -60,25 +59,13 @@ export class UserLog {
     this.#stored = version;
   }
 
-  #nodeAt(endpoint: Endpoint): SourceNode {
-    const known = this.#node?.endpoint;
-    if (known?.host === endpoint.host && known.port === endpoint.port) {
-      return this.#node!;
-    }
-    this.#node?.close();
-    return this.#node = new SourceNode(endpoint, this.#parts.connect);
-  }
-
   async #readLatest(): Promise<Version> {
     const { archive } = this.#parts;
     const last = (await userVersions(archive)).at(-1);
     if (last === undefined) return { epoch: 0, timeMs: 0, text: "[]" };
-    try {
-      return { ...last, text: JSON.stringify(await archive.readUsers(last)) };
-    } catch (error) {
-      if (error instanceof Damage) return { ...last, text: undefined };
-      throw error;
-    }
+    const users = await archive.readUsers(last).catch(asDamage);
+    const text = users instanceof Damage ? undefined : JSON.stringify(users);
+    return { ...last, text };
   }
 
   /** None if the server refuses, so that no restore takes outdated users for current ones. */

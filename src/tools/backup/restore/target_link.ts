@@ -1,12 +1,11 @@
 /** A pipelined connection to one master of the target. The first failure ends the restore. */
 
-import { toText } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
 import { RespClient } from "../../../base/resp/client.ts";
-import { isError, lineOf } from "../../../base/resp/replies.ts";
+import { lineOf } from "../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../replication/protocol/mod.ts";
 import { addressText, type Endpoint } from "../../common/address.ts";
-import { Pipeline } from "../../common/pipeline.ts";
+import { errorIn, Pipeline } from "../../common/pipeline.ts";
 import { authenticate, ServerError } from "../../common/server.ts";
 import type { Command } from "../../common/cluster/target_limits.ts";
 import type { BackupParts } from "../parts.ts";
@@ -17,10 +16,6 @@ const SILENCE_MS_MAX = 300_000;
 const TICK_MS = 250;
 const LOGIN_MS_MAX = 10_000;
 const PENDING_BYTES_MAX = 4 * 1024 * 1024;
-
-function errorIn(reply: Uint8Array | undefined): string | undefined {
-  return reply && isError(reply) ? toText(lineOf(reply)) : undefined;
-}
 
 /** Commands in order, without waiting for each reply. */
 export class TargetLink {

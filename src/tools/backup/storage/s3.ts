@@ -47,18 +47,6 @@ function statusOf(error: unknown): number {
   return (error as S3ServiceException).$metadata?.httpStatusCode ?? 0;
 }
 
-/** Runs a request, with the download of its response, within the time limit. */
-async function limited<Result>(
-  request: (options: RequestOptions) => Promise<Result>,
-): Promise<Result> {
-  const controller = new AbortController();
-  const work = request({ abortSignal: controller.signal });
-  const result = await within(work, REQUEST_MS_MAX, TIMED_OUT);
-  if (result !== TIMED_OUT) return result;
-  controller.abort();
-  throw new Error("the request timed out");
-}
-
 class S3Bucket implements Bucket {
   readonly #settings: S3Settings;
   readonly #client: S3Client;
@@ -77,17 +65,24 @@ class S3Bucket implements Bucket {
     return TRANSIENT.includes(status) || TRANSIENT.includes(error.name);
   }
 
+  /** Runs a request, with the download of its response, within the time limit. */
   async #send<Result>(
     request: (options: RequestOptions) => Promise<Result>,
   ): Promise<Result> {
-    try {
-      const result = await limited(request);
-      this.#hasAnswered = true;
-      return result;
-    } catch (error) {
-      this.#hasAnswered ||= statusOf(error) > 0;
-      throw error;
+    const controller = new AbortController();
+    const work = request({ abortSignal: controller.signal });
+    const result = await within(work, REQUEST_MS_MAX, TIMED_OUT).catch(
+      (error) => {
+        this.#hasAnswered ||= statusOf(error) > 0;
+        throw error;
+      },
+    );
+    if (result === TIMED_OUT) {
+      controller.abort();
+      throw new Error("the request timed out");
     }
+    this.#hasAnswered = true;
+    return result as Result;
   }
 
   #place(name: string): { Bucket: string; Key: string } {

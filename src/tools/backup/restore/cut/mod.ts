@@ -19,7 +19,7 @@ import {
   type Source,
 } from "../../archive/plan.ts";
 import { earliestMs, latestMs, programMs } from "../../archive/sightings.ts";
-import { Damage, Refusal } from "../../errors.ts";
+import { asDamage, Damage, Refusal } from "../../errors.ts";
 import { shardText, STANDALONE, timeText } from "../../words.ts";
 import type { ChosenPoint } from "../point.ts";
 import { CutRules } from "./closure.ts";
@@ -48,15 +48,12 @@ async function programTimeOf(
   { track: { segments } }: ShardPoint,
   timeMs: number,
 ): Promise<number> {
-  const name = segments.find(({ end }) => end.timeMs >= timeMs);
-  try {
-    const segment = await archive.readSegment(name ?? segments.at(-1)!);
-    return programMs(sightingsOf(segment), timeMs);
-  } catch (error) {
-    // A running backup replaces idle segments. If it is needed, reading it fails again.
-    if (error instanceof Damage) return timeMs;
-    throw error;
-  }
+  const name = segments.find(({ end }) => end.timeMs >= timeMs) ??
+    segments.at(-1)!;
+  const segment = await archive.readSegment(name).catch(asDamage);
+  // A running backup replaces idle segments. If it is needed, reading it fails again.
+  if (segment instanceof Damage) return timeMs;
+  return programMs(sightingsOf(segment), timeMs);
 }
 
 /** A damaged snapshot gives way to an earlier one, as in staging. */

@@ -3,16 +3,11 @@
  * of: what a transaction reads is of one moment.
  */
 
-import { fromBytes, toText } from "../../../../base/byte_string.ts";
+import { fromBytes } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
 import { RespClient } from "../../../../base/resp/client.ts";
 import type { Part } from "../../../../base/resp/encoder.ts";
-import {
-  bulkOf,
-  elementsOf,
-  isError,
-  lineOf,
-} from "../../../../base/resp/replies.ts";
+import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
 import {
   formCapability,
   type RdbForm,
@@ -20,6 +15,7 @@ import {
 } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
 import {
+  errorIn,
   errorWithin,
   Pipeline,
   type Request,
@@ -89,9 +85,7 @@ export class SourceReader {
       ["ROLE"],
       ["EXEC"],
     );
-    pipeline.send(
-      new Reading(bytes, select.length + commands.length + 3, take),
-    );
+    pipeline.send(readingOf(bytes, select.length + commands.length + 3, take));
   }
 
   /** Like `read`, with results that stay valid. Undefined after `onProblem` was called. */
@@ -115,32 +109,24 @@ export class SourceReader {
   }
 }
 
-class Reading implements Request {
-  repliesLeft: number;
-  readonly bytes: Uint8Array;
-  readonly #take: Taker;
-  #problem: string | undefined = undefined;
-
-  constructor(bytes: Uint8Array, replies: number, take: Taker) {
-    this.bytes = bytes;
-    this.repliesLeft = replies;
-    this.#take = take;
-  }
-
-  onReply(reply: Uint8Array): void {
-    if (isError(reply)) this.#problem ??= toText(lineOf(reply));
-    if (this.repliesLeft > 0) return;
-    const problem = this.#problem ?? errorWithin(reply);
-    if (problem !== undefined) return this.#take(undefined, 0, problem);
-    const results = elementsOf(reply)!;
-    const role = elementsOf(results.pop()!)!;
-    if (fromBytes(bulkOf(role[0])!) !== "master") {
-      return this.#take(undefined, 0, "the node is no longer a master");
-    }
-    this.#take(results, Number(lineOf(role[1])), "");
-  }
-
-  onLost(): void {
-    this.#take(undefined, 0, "connection lost");
-  }
+/** The request for a transaction that ends with ROLE. */
+function readingOf(bytes: Uint8Array, replies: number, take: Taker): Request {
+  let problem: string | undefined;
+  return {
+    bytes,
+    repliesLeft: replies,
+    onReply(reply): void {
+      problem ??= errorIn(reply);
+      if (this.repliesLeft > 0) return;
+      problem ??= errorWithin(reply);
+      if (problem !== undefined) return take(undefined, 0, problem);
+      const results = elementsOf(reply)!;
+      const role = elementsOf(results.pop()!)!;
+      if (fromBytes(bulkOf(role[0])!) !== "master") {
+        return take(undefined, 0, "the node is no longer a master");
+      }
+      take(results, Number(lineOf(role[1])), "");
+    },
+    onLost: () => take(undefined, 0, "connection lost"),
+  };
 }

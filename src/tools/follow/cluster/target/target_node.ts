@@ -7,19 +7,14 @@
  * does, and says so (`notify-keyspace-events`).
  */
 
-import { fromBytes, toText } from "../../../../base/byte_string.ts";
+import { fromBytes } from "../../../../base/byte_string.ts";
 import type { Clock, Stream } from "../../../../base/interfaces.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import { RespClient, type RespReply } from "../../../../base/resp/client.ts";
-import {
-  bulkOf,
-  elementsOf,
-  isError,
-  lineOf,
-} from "../../../../base/resp/replies.ts";
+import { bulkOf, elementsOf, isError } from "../../../../base/resp/replies.ts";
 import { RELAY_CAPABILITY } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
-import { Pipeline } from "../../../common/pipeline.ts";
+import { errorIn, Pipeline } from "../../../common/pipeline.ts";
 import {
   authenticate,
   byteStringOf,
@@ -234,9 +229,7 @@ export class TargetNode {
     this.#db = db;
     pipeline.call([["SELECT", String(db)]], (reply) => {
       // Commands behind it have gone to another database.
-      if (reply !== undefined && isError(reply)) {
-        pipeline.close(toText(lineOf(reply)));
-      }
+      if (errorIn(reply) !== undefined) pipeline.close(errorIn(reply));
     });
   }
 
