@@ -96,20 +96,16 @@ export function clientInfoLine(
   ].join(" ");
 }
 
+const TYPES = new Map<string, Client["type"]>([
+  ["normal", "normal"],
+  ["slave", "replica"],
+  ["replica", "replica"],
+  ["pubsub", "pubsub"],
+  ["master", "master"],
+  ["primary", "master"],
+]);
+
 /** The type of clients that CLIENT LIST and CLIENT KILL call by this name. */
 export function clientTypeOf(name: string): Client["type"] | undefined {
-  switch (name.toLowerCase()) {
-    case "normal":
-      return "normal";
-    case "slave":
-    case "replica":
-      return "replica";
-    case "pubsub":
-      return "pubsub";
-    case "master":
-    case "primary":
-      return "master";
-    default:
-      return undefined;
-  }
+  return TYPES.get(name.toLowerCase());
 }

@@ -152,19 +152,16 @@ export class CommandTable<Spec extends CommandMetadata = CommandMetadata> {
       const owner = owners.get(parent?.spec ?? spec);
       return newEntry(id, spec, parent, subcommands, owner, this.categoryBits);
     };
-    const entries: CommandEntry[] = [];
-    const subcommandLists: CommandEntry[][] = [];
-    for (const spec of specs) {
-      const subcommands: CommandEntry[] = [];
-      subcommandLists.push(subcommands);
-      entries.push(entryOf(entries.length, spec, undefined, subcommands));
-    }
-    const topLevel = entries.slice();
+    const lists = specs.map((): CommandEntry[] => []);
+    const topLevel = specs.map((spec, id) =>
+      entryOf(id, spec, undefined, lists[id])
+    );
+    const entries = topLevel.slice();
     for (const parent of topLevel) {
       for (const spec of parent.spec.subcommands ?? []) {
         const entry = entryOf(entries.length, spec, parent, []);
         entries.push(entry);
-        subcommandLists[parent.id].push(entry);
+        lists[parent.id].push(entry);
       }
     }
     this.entries = entries;

@@ -39,15 +39,11 @@ export function legacyKeyRange(keys: readonly KeySpec[]): LegacyKeyRange {
   }
   let firstKey = Infinity;
   let lastKey = 0;
-  let previousLastKey = 0;
   let isMovable = false;
   for (const { beginSearch, findKeys, flags } of keys) {
-    if (beginSearch.type !== "index" || findKeys.type !== "range") {
-      isMovable = true;
-      continue;
-    }
-    const isPlain = findKeys.keyStep === 1 &&
-      (previousLastKey === 0 || previousLastKey === beginSearch.index - 1);
+    const isPlain = beginSearch.type === "index" && findKeys.type === "range" &&
+      findKeys.keyStep === 1 &&
+      (lastKey === 0 || lastKey === beginSearch.index - 1);
     if (!isPlain) {
       isMovable = true;
       continue;
@@ -57,7 +53,6 @@ export function legacyKeyRange(keys: readonly KeySpec[]): LegacyKeyRange {
     const last = lastKeyOf(beginSearch.index, findKeys.lastKey);
     // Unsigned, so that "counted from the end" wins over any fixed position.
     lastKey = Math.max(lastKey >>> 0, last >>> 0) | 0;
-    previousLastKey = lastKey;
   }
   if (firstKey === Infinity) return { ...none, isMovable: true };
   return { firstKey, lastKey, keyStep: 1, isMovable };
@@ -70,7 +65,7 @@ function lastKeyOf(firstKey: number, lastKey: number): number {
 /** Whether a call can have keys at all: what `COMMAND GETKEYS` asks first. */
 export function hasKeys(spec: CommandMetadata): boolean {
   return spec.getKeys !== undefined ||
-    keySpecsOf(spec).some((keySpec) => !hasFlag(keySpec, "not_key"));
+    (spec.keys ?? []).some((keySpec) => !hasFlag(keySpec, "not_key"));
 }
 
 /**
@@ -85,9 +80,9 @@ export function getKeys(
   spec: CommandMetadata,
   args: ArgumentView | readonly (string | Uint8Array)[],
 ): KeyReference[] {
-  const view = isArgumentView(args) ? args : viewArguments(args);
+  const view = "equals" in args ? args : viewArguments(args);
   if (spec.parseKeys !== undefined) return spec.parseKeys(view);
-  const keySpecs = keySpecsOf(spec);
+  const keySpecs = spec.keys ?? [];
   const isReliable = keySpecs.some((keySpec) => !hasFlag(keySpec, "not_key")) &&
     !keySpecs.some((keySpec) => hasFlag(keySpec, "variable_flags"));
   if (isReliable) {
@@ -189,18 +184,8 @@ export function* optionPositions(
   }
 }
 
-function keySpecsOf(spec: CommandMetadata): readonly KeySpec[] {
-  return spec.keys ?? [];
-}
-
 function hasFlag(keySpec: KeySpec, flag: KeyFlag): boolean {
   return keySpec.flags.includes(flag);
-}
-
-function isArgumentView(
-  args: ArgumentView | readonly (string | Uint8Array)[],
-): args is ArgumentView {
-  return !Array.isArray(args);
 }
 
 /** Lets arguments held as byte strings or bytes be searched for keys. Not for hot paths: it copies. */

@@ -32,19 +32,15 @@ export function needSum(
   index: number,
   notANumber: string,
 ): string | undefined {
-  const { core, reply, x } = call;
+  const { core, x } = call;
   const addendPtr = call.argPtr(index);
   const addendLength = call.argLength(index);
   const sumLength = x.plainSum(ptr, length, addendPtr, addendLength);
   if (sumLength !== 0) return core.text(x.plainSumPtr(), sumLength);
   const value = longDoubleAt(call, ptr, length);
   const addend = longDoubleAt(call, addendPtr, addendLength);
-  if (value === null || addend === null) {
-    reply.error(notANumber);
-    return undefined;
-  }
+  if (value === null || addend === null) return call.refuse(notANumber);
   const sum = addLongDouble(value, addend);
   if (sum.kind === "finite") return formatLongDoubleHuman(sum);
-  reply.error("ERR increment would produce NaN or Infinity");
-  return undefined;
+  return call.refuse("ERR increment would produce NaN or Infinity");
 }

@@ -9,17 +9,6 @@ const ASLEEP = 1;
 /** Bytes of shared memory for a bell. */
 export const BELL_BYTES = 64;
 
-/** Atomics.waitAsync, which not every version of the types knows. */
-interface AsyncWait {
-  waitAsync(
-    words: Int32Array,
-    index: number,
-    value: number,
-  ):
-    | { readonly async: false; readonly value: "not-equal" | "timed-out" }
-    | { readonly async: true; readonly value: Promise<"ok" | "timed-out"> };
-}
-
 export class Bell {
   readonly #words: Int32Array<SharedArrayBuffer>;
 
@@ -46,8 +35,7 @@ export class Bell {
       queueMicrotask(wake);
       return;
     }
-    const waiting = (Atomics as unknown as AsyncWait)
-      .waitAsync(this.#words, 0, ASLEEP);
+    const waiting = Atomics.waitAsync(this.#words, 0, ASLEEP);
     if (waiting.async) waiting.value.then(wake);
     else queueMicrotask(wake);
   }

@@ -54,12 +54,8 @@ export function newCommonMemory(
   return {
     tickets: new SharedArrayBuffer(TICKETS_BYTES),
     socketCounts: newSocketCounts(threads, socketsMax),
-    serverBell: newBell(),
+    serverBell: new SharedArrayBuffer(BELL_BYTES),
   };
-}
-
-function newBell(): SharedArrayBuffer {
-  return new SharedArrayBuffer(BELL_BYTES);
 }
 
 export function newMemory(common: CommonMemory, thread: number): SharedMemory {
@@ -69,7 +65,7 @@ export function newMemory(common: CommonMemory, thread: number): SharedMemory {
     toServer: new SharedArrayBuffer(ringBytes(RING_CAPACITY)),
     toThread: new SharedArrayBuffer(ringBytes(RING_CAPACITY)),
     flows: new SharedArrayBuffer(CONNECTIONS_MAX * FLOW_WORDS * 4),
-    threadBell: newBell(),
+    threadBell: new SharedArrayBuffer(BELL_BYTES),
   };
 }
 

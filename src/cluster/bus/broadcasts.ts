@@ -125,8 +125,6 @@ class Queue implements FlowEvents {
   #isReaching = false;
   #waiting: Uint8Array[] = [];
   waitingBytes = 0;
-  /** Bytes of the first message that have been sent. */
-  #sentBytes = 0;
 
   constructor(links: Links, node: string, onGone: () => void) {
     this.#links = links;
@@ -162,12 +160,6 @@ class Queue implements FlowEvents {
     if (this.#isReaching) this.#giveUp();
   }
 
-  #forgetWaiting(): void {
-    this.#waiting = [];
-    this.waitingBytes = 0;
-    this.#sentBytes = 0;
-  }
-
   #send(): void {
     this.#flow ??= this.#links.open(
       this.#node,
@@ -176,21 +168,8 @@ class Queue implements FlowEvents {
       this,
       "publish",
     );
-    if (this.#flow === undefined) {
-      this.#reach();
-      return;
-    }
-    let count = 0;
-    for (const bytes of this.#waiting) {
-      const rest = bytes.subarray(this.#sentBytes);
-      const sent = this.#flow.offer(rest);
-      this.waitingBytes -= sent;
-      this.#sentBytes += sent;
-      if (sent < rest.length) break;
-      this.#sentBytes = 0;
-      count++;
-    }
-    this.#waiting.splice(0, count);
+    if (this.#flow === undefined) return this.#reach();
+    this.waitingBytes -= this.#flow.offerAll(this.#waiting);
   }
 
   #reach(): void {
@@ -205,13 +184,12 @@ class Queue implements FlowEvents {
   /** Nobody is there to hear the messages. */
   #giveUp(): void {
     this.#flow = undefined;
-    this.#forgetWaiting();
+    this.#waiting = [];
+    this.waitingBytes = 0;
     this.#onGone();
   }
 
   onData(): void {}
-
-  onNote(): void {}
 
   onRoom(): void {
     this.#send();
@@ -243,10 +221,6 @@ class Subscribers implements FlowEvents {
     }
     this.#flow.taken(bytes.length);
   }
-
-  onNote(): void {}
-
-  onRoom(): void {}
 
   onEnd(): void {}
 }

@@ -27,9 +27,9 @@ const NINE = 0x39;
 export interface FlowEvents {
   /** A piece, valid during the call. `Flow.taken` has to follow, at any time. */
   onData(bytes: Uint8Array): void;
-  onNote(words: readonly string[]): void;
+  onNote?(words: readonly string[]): void;
   /** After `offer` has not taken everything: it may take more now. */
-  onRoom(): void;
+  onRoom?(): void;
   /** The other side has ended it, saying so much, or is out of reach (undefined). */
   onEnd(words: readonly string[] | undefined): void;
 }
@@ -80,6 +80,22 @@ export class Flow {
       sent += count;
     }
     return sent;
+  }
+
+  /** Offers a queue in order, and removes from it what was sent. Returns how many bytes that is. */
+  offerAll(queue: Uint8Array[]): number {
+    let sentBytes = 0;
+    let count = 0;
+    for (; count < queue.length; count++) {
+      const bytes = queue[count];
+      const sent = this.offer(bytes);
+      sentBytes += sent;
+      if (sent === bytes.length) continue;
+      queue[count] = bytes.subarray(sent);
+      break;
+    }
+    queue.splice(0, count);
+    return sentBytes;
   }
 
   get hasRoom(): boolean {
@@ -186,7 +202,7 @@ export class Flows {
     for (const flow of [...this.#held]) {
       if (this.isFull) return;
       // It comes behind the others if it has still more to send.
-      if (flow.hasRoom && this.#held.delete(flow)) flow.events.onRoom();
+      if (flow.hasRoom && this.#held.delete(flow)) flow.events.onRoom?.();
     }
   }
 
@@ -223,7 +239,7 @@ export class Flows {
   ): void {
     switch (kind) {
       case "n":
-        flow?.events.onNote(words);
+        flow?.events.onNote?.(words);
         return;
       case "r":
         flow?.addRoom(numberOf(toBytes(words[0] ?? "")));

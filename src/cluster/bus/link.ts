@@ -8,14 +8,6 @@ import type { Part } from "../../base/resp/encoder.ts";
 import type { Identity, Purpose } from "./handshake.ts";
 import type { Wire, WireEvents } from "./wire.ts";
 
-/** Receives the messages of a link. */
-export interface LinkEvents {
-  /** A message, valid during the call. Throws `FrameError` if it is none. */
-  onFrame(frame: Frame): void;
-  onSent(): void;
-  onLost(reason: string): void;
-}
-
 /**
  * Signs of life: messages of one word. `PING<ms>` tells how long it takes at most until
  * the next one: the nodes may have different time-outs.
@@ -45,7 +37,7 @@ export class Link implements WireEvents {
   pingedMs: number | undefined = undefined;
   readonly #wire: Wire;
   readonly #clock: Clock;
-  readonly #events: LinkEvents;
+  readonly #events: WireEvents;
   /** Time within which the other side gives another sign of life. */
   #promisedMs: number;
   /** Something has come since the last look: reading the clock each time would cost more. */
@@ -54,7 +46,7 @@ export class Link implements WireEvents {
   constructor(
     wire: Wire,
     clock: Clock,
-    events: LinkEvents,
+    events: WireEvents,
     facts: {
       readonly peer: Identity;
       readonly purpose: Purpose;

@@ -24,7 +24,7 @@ import {
   NewerPeer,
   type Purpose,
 } from "./handshake.ts";
-import { CHECK_MS_MAX, Link, type LinkEvents } from "./link.ts";
+import { CHECK_MS_MAX, Link } from "./link.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import { frameOf } from "../../base/resp/encoder.ts";
 import { setTimer as setRuntimeTimer } from "../../base/sleep.ts";
@@ -33,7 +33,7 @@ import type { Outgoing } from "./outgoing.ts";
 import { type FlowUse, Peer } from "./peer.ts";
 import { answer, type Answerer, Questions } from "./questions.ts";
 import { PendingHandshakes } from "./pending_handshakes.ts";
-import { Wire } from "./wire.ts";
+import { Wire, type WireEvents } from "./wire.ts";
 
 /** Looks for signs of life in the time in which a link without any is given up. */
 const CHECKS = 4;
@@ -137,7 +137,7 @@ export class Links {
     timeoutMs: number,
   ): Promise<{ readonly from: Identity; readonly answer: string }> {
     const questions = new Questions();
-    const events: LinkEvents = {
+    const events: WireEvents = {
       onFrame: (frame) => questions.onFrame(frame),
       onSent: () => {},
       onLost: (reason) => questions.close(reason),
@@ -300,7 +300,7 @@ export class Links {
   async #reach(
     node: string,
     purpose: Purpose,
-    events: LinkEvents,
+    events: WireEvents,
     signal: AbortSignal,
     peer: Peer,
   ): Promise<Link> {
@@ -343,7 +343,7 @@ export class Links {
     stream: Stream,
     purpose: Purpose,
     target: string,
-    events: LinkEvents,
+    events: WireEvents,
     timeoutMs: number,
     signal?: AbortSignal,
   ): Promise<Link> {
@@ -370,7 +370,7 @@ export class Links {
 
   #linkOf(
     wire: Wire,
-    events: LinkEvents,
+    events: WireEvents,
     peer: Identity,
     purpose: Purpose,
     isOutgoing: boolean,

@@ -4,6 +4,7 @@
  * it, and are lost if it cannot be made: nothing that goes this way is owed.
  */
 
+import { Backoff } from "../../base/backoff.ts";
 import type { Clock } from "../../base/interfaces.ts";
 import { LINK_WAITING_BYTES_MAX } from "../../base/limits.ts";
 import type { Part } from "../../base/resp/encoder.ts";
@@ -25,11 +26,6 @@ export interface OutgoingParts {
   onFailure(reason: string): void;
 }
 
-interface Caller {
-  readonly resolve: (link: Link) => void;
-  readonly reject: (error: Error) => void;
-}
-
 /** An outgoing connection that reconnects with exponential backoff. */
 export class Outgoing {
   link: Link | undefined = undefined;
@@ -45,8 +41,8 @@ export class Outgoing {
   #hasLost = false;
   #waiting: (readonly Part[])[] = [];
   #waitingBytes = 0;
-  #callers: Caller[] = [];
-  #retryMs = RETRY_MS_MIN;
+  readonly #callers: PromiseWithResolvers<Link>[] = [];
+  readonly #retries = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX, RETRY_MS_MIN);
   #retryAtMs = -Infinity;
 
   constructor(parts: OutgoingParts) {
@@ -107,9 +103,9 @@ export class Outgoing {
         new Error(this.problem ?? "the cluster bus connection is closed"),
       );
     }
-    return new Promise((resolve, reject) =>
-      this.#callers.push({ resolve, reject })
-    );
+    const caller = Promise.withResolvers<Link>();
+    this.#callers.push(caller);
+    return caller.promise;
   }
 
   #begin(link: Link): void {
@@ -135,25 +131,18 @@ export class Outgoing {
     const sinceMs = this.link?.sinceMs ?? nowMs;
     if (nowMs - sinceMs > RETRY_MS_MAX) {
       // It did well until now, and may be there again at once.
-      this.#retryMs = RETRY_MS_MIN;
+      this.#retries.reset();
       this.#retryAtMs = nowMs;
-    } else {
-      this.#retryAtMs = nowMs + this.#retryMs;
-      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
-    }
+    } else this.#retryAtMs = nowMs + this.#retries.fail();
     this.#hasLost ||= this.link !== undefined;
-    this.link = undefined;
-    this.#endAttempt();
     this.#giveUp(reason);
     if (!this.#isClosed) this.#parts.onFailure(reason);
   }
 
-  #endAttempt(): void {
+  #giveUp(reason: string): void {
+    this.link = undefined;
     this.#attempt?.abort();
     this.#attempt = undefined;
-  }
-
-  #giveUp(reason: string): void {
     this.problem = reason;
     this.#forgetWaiting();
     for (const { reject } of this.#callers.splice(0)) reject(new Error(reason));
@@ -177,8 +166,6 @@ export class Outgoing {
   close(): void {
     this.#isClosed = true;
     this.link?.close();
-    this.link = undefined;
-    this.#endAttempt();
     this.#giveUp("the cluster bus connection is closed");
   }
 }

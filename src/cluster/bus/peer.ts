@@ -2,9 +2,10 @@
 
 import type { Clock } from "../../base/interfaces.ts";
 import { Flows } from "./flow.ts";
-import type { Link, LinkEvents } from "./link.ts";
+import type { Link } from "./link.ts";
 import { Outgoing } from "./outgoing.ts";
 import { Questions } from "./questions.ts";
+import type { WireEvents } from "./wire.ts";
 
 /**
  * Uses of links that carry flows. Messages of PUBLISH have one of their own, as it is
@@ -18,7 +19,7 @@ export interface PeerParts {
   /** Makes a link; rejects if that cannot be. */
   connect(
     use: "messages" | FlowUse,
-    events: LinkEvents,
+    events: WireEvents,
     signal: AbortSignal,
     peer: Peer,
   ): Promise<Link>;
@@ -38,19 +39,14 @@ export class Peer {
   isNewer = false;
 
   constructor(parts: PeerParts) {
+    const events: WireEvents = {
+      onFrame: (frame) => this.questions.onFrame(frame),
+      onSent: () => {},
+      onLost: (reason) => this.messages.lose(reason),
+    };
     this.messages = new Outgoing({
       clock: parts.clock,
-      connect: (signal) =>
-        parts.connect(
-          "messages",
-          {
-            onFrame: (frame) => this.questions.onFrame(frame),
-            onSent: () => {},
-            onLost: (reason) => this.messages.lose(reason),
-          },
-          signal,
-          this,
-        ),
+      connect: (signal) => parts.connect("messages", events, signal, this),
       onLink: () => parts.onChange(),
       onFailure: (reason) => {
         parts.onFailure(reason);
@@ -91,19 +87,14 @@ class FlowWay {
     use: FlowUse,
     peer: Peer,
   ) {
+    const events: WireEvents = {
+      onFrame: (frame) => this.flows!.onFrame(frame),
+      onSent: () => this.flows?.onSent(),
+      onLost: (reason) => this.outgoing.lose(reason),
+    };
     this.outgoing = new Outgoing({
       clock,
-      connect: (signal) =>
-        connect(
-          use,
-          {
-            onFrame: (frame) => this.flows!.onFrame(frame),
-            onSent: () => this.flows?.onSent(),
-            onLost: (reason) => this.outgoing.lose(reason),
-          },
-          signal,
-          peer,
-        ),
+      connect: (signal) => connect(use, events, signal, peer),
       onLink: (link) => this.flows = new Flows(link),
       onFailure: (reason) => {
         onFailure(reason);

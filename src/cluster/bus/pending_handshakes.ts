@@ -44,10 +44,7 @@ export class PendingHandshakes {
   /** Finds out who is there, and lets nodes in. */
   admit(stream: Stream): void {
     const wire = new Wire(stream);
-    if (this.#isClosed) {
-      wire.close();
-      return;
-    }
+    if (this.#isClosed) return wire.close();
     // A node needs a moment only; whoever takes longer may have to try again.
     const [oldest] = this.#wires;
     if (this.#wires.size >= LINK_HANDSHAKES_MAX) oldest.close();

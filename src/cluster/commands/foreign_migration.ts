@@ -5,15 +5,17 @@
  * another protocol (docs/operating/slot-migration.md).
  */
 
+import { ClientError, withClientErrors } from "../../base/client_error.ts";
 import { SLOT_COUNT } from "../../core/mod.ts";
 import type { Call } from "../../framework/call.ts";
+import { NOT_AN_INTEGER } from "../../framework/errors.ts";
 import {
   block,
   type CommandSpec,
   integer,
   MULTIPLE,
 } from "../../framework/spec.ts";
-import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { distinctSlots, inCluster, slotPairs } from "./_in_cluster.ts";
 import { removeSlotKeys } from "./_slot_removal.ts";
 
 /** `CLUSTER SYNCSLOTS` */
@@ -59,49 +61,30 @@ export const trimslots: CommandSpec = {
     ], { token: "RANGES" }),
   ],
   traits: { scope: "node", removes: "foreign keys" },
-  handler(call) {
+  handler: withClientErrors((call: Call) => {
     if (!call.isReplay) return trimForClient(call);
-    const slots = readSlots(call);
-    if (slots === undefined) return;
-    removeSlotKeys(call, slots);
+    removeSlotKeys(call, readSlots(call));
     call.reply.ok();
-  },
+  }),
 };
 
 /** A node removes the keys of other nodes' slots by itself, unless it is importing them. */
 const trimForClient = inCluster((call, { view }) => {
-  const slots = readSlots(call);
-  if (slots === undefined) return;
-  const served = [...slots].find((slot) => view.ownerOf(slot) === view.myShard);
+  const slots = [...readSlots(call)];
+  const served = slots.find((slot) => view.ownerOf(slot) === view.myShard);
   if (served === undefined) call.reply.ok();
   else call.reply.error(`ERR the slot ${served} is served by this node`);
 });
 
-/** The slots of `RANGES count first last …`; undefined after an error. */
-function readSlots(call: Call): ReadonlySet<number> | undefined {
-  const refuse = (error: string) => void call.reply.error(error);
-  if (!call.argIs(1, "ranges")) return refuse("ERR missing ranges argument");
-  const count = call.needInteger(2);
-  if (count === undefined) return undefined;
+/** The slots of `RANGES count first last …`. Throws `ClientError`. */
+function readSlots(call: Call): ReadonlySet<number> {
+  if (!call.argIs(1, "ranges")) {
+    throw new ClientError("ERR missing ranges argument");
+  }
+  const count = call.argInteger(2);
+  if (count === undefined) throw new ClientError(NOT_AN_INTEGER);
   if (count > SLOT_COUNT || 3 + 2 * Number(count) !== call.argc) {
-    return refuse("ERR invalid number of ranges");
+    throw new ClientError("ERR invalid number of ranges");
   }
-  const slots = new Set<number>();
-  for (let index = 3; index < call.argc; index += 2) {
-    const first = slotAt(call, index);
-    const last = slotAt(call, index + 1);
-    if (first === undefined || last === undefined) return refuse(INVALID_SLOT);
-    if (first > last) {
-      return refuse(
-        `ERR start slot number ${first} is greater than end slot number ${last}`,
-      );
-    }
-    for (let slot = first; slot <= last; slot++) {
-      if (slots.has(slot)) {
-        return refuse(`ERR Slot ${slot} specified multiple times`);
-      }
-      slots.add(slot);
-    }
-  }
-  return slots;
+  return distinctSlots(slotPairs(call, 3));
 }

@@ -10,7 +10,7 @@ import {
   token,
 } from "../../framework/spec.ts";
 import { SYNTAX } from "../../framework/errors.ts";
-import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { inCluster, INVALID_SLOT, needSlot, slotAt } from "./_in_cluster.ts";
 import { removeSlotKeys } from "./_slot_removal.ts";
 import {
   allDatabases,
@@ -93,22 +93,19 @@ function replayFlushslot(call: Call): void {
 
 /** Keys of a slot that another node has are none of this one's, though some may be on their way. */
 function flushslotHandler(call: Call, { keys, view }: ClusterNode): void {
-  const slot = slotAt(call, 2);
-  if (slot === undefined) {
-    call.reply.error(INVALID_SLOT);
-    return;
-  }
+  const slot = needSlot(call, 2);
   let isLazy: boolean = call.services.config.values.lazyfreeLazyUserFlush;
   if (call.argc > 3) {
     isLazy = call.argIs(3, "async");
     if (call.argc > 4 || !isLazy && !call.argIs(3, "sync")) {
-      call.reply.error(SYNTAX);
-      return;
+      return call.reply.error(SYNTAX);
     }
   }
   // The keys are deleted one by one, for logs and replicas, too.
   call.suppressEffect();
-  if (view.ownerOf(slot) === view.myShard) keys.flush(slot, isLazy);
+  if (view.ownerOf(slot) === view.myShard) {
+    keys.removal(slot).step(() => false, isLazy);
+  }
   call.reply.ok();
 }
 
@@ -125,8 +122,7 @@ function getkeysinslotHandler(call: Call, { keys }: ClusterNode): void {
   const limit = call.needInteger(3);
   if (limit === undefined) return;
   if (slot < 0n || slot >= SLOT_COUNT || limit < 0n) {
-    call.reply.error("ERR Invalid slot or number of keys");
-    return;
+    return call.reply.error("ERR Invalid slot or number of keys");
   }
   const isVisible = call.client.user.visibleKeys(call.db);
   const names = isVisible === undefined

@@ -68,19 +68,8 @@ export function nodeUnreadiness(
 
 /** Adds the metrics whose names begin with `aikv_cluster_`. */
 export function addNodeMetrics(text: MetricsText, node: ClusterNode): void {
-  addShardMetrics(text, node);
-  addMemberMetrics(text, node);
-  text.gauge(
-    "aikv_cluster_shard_problem",
-    "1 if this node's shard needs an operator; INFO cluster says why.",
-    Number(node.shard.problem !== undefined),
-  );
-}
-
-function addShardMetrics(
-  text: MetricsText,
-  { view, health, moves, linkBytes }: ClusterNode,
-): void {
+  const { catalog, health, linkBytes, moves, server, view } = node;
+  const { formats, isMaster, me, myShard, nodes } = view;
   text.gauge(
     "aikv_cluster_store_reachable",
     "1 if this node can reach the cluster store.",
@@ -99,7 +88,7 @@ function addShardMetrics(
   text.gauge(
     "aikv_cluster_shard_slots",
     "Number of slots owned by this node's shard.",
-    view.myShard.slotCount,
+    myShard.slotCount,
   );
   text.gauge(
     "aikv_cluster_link_waiting_bytes",
@@ -116,14 +105,6 @@ function addShardMetrics(
       value: underWay.filter((move) => move.direction === direction).length,
     })),
   );
-}
-
-/** This node's place in its shard's in-sync set, and among the cluster's releases. */
-function addMemberMetrics(
-  text: MetricsText,
-  { server, view, health, catalog }: ClusterNode,
-): void {
-  const { formats, isMaster, me, myShard, nodes } = view;
   text.gauge(
     "aikv_cluster_node_master",
     "1 if this node is the master of its shard.",
@@ -153,5 +134,10 @@ function addMemberMetrics(
     "aikv_cluster_formats_held_back",
     "1 if another node does not read all the formats that this node does.",
     Number(formats !== nodes.get(me)!.facts.formats),
+  );
+  text.gauge(
+    "aikv_cluster_shard_problem",
+    "1 if this node's shard needs an operator; INFO cluster says why.",
+    Number(node.shard.problem !== undefined),
   );
 }

@@ -4,6 +4,7 @@
  * gives them away).
  */
 
+import { ClientError } from "../../base/client_error.ts";
 import { rangesOf, type SlotRange, slotsOf } from "../../base/slot_ranges.ts";
 import type { ShardView } from "../topology/view.ts";
 import type { Call } from "../../framework/call.ts";
@@ -17,7 +18,12 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
-import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import {
+  distinctSlots,
+  inCluster,
+  needSlot,
+  slotPairs,
+} from "./_in_cluster.ts";
 import { allDatabases } from "../../framework/database_positions.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 import {
@@ -123,33 +129,11 @@ function importHandler(call: Call, cluster: ClusterNode): void {
   if (call.argc % 2 === 0) {
     return call.reply.error(errors.wrongArity(call.entry.fullName));
   }
-  const ranges = readRanges(call);
-  if (typeof ranges === "string") return call.reply.error(ranges);
+  // As in Redis, all slots are read before any range is checked.
+  const ranges = rangesOf(distinctSlots([...slotPairs(call, 3)]));
   const problem = importProblem(cluster, ranges);
   if (problem === undefined) cluster.moves.fetch(call, ranges);
   else call.reply.error(`ERR ${problem}`);
-}
-
-/** The ranges of an import, in order and joined where they touch; or an error text. */
-function readRanges(call: Call): readonly SlotRange[] | string {
-  const given: SlotRange[] = [];
-  for (let index = 3; index < call.argc; index += 2) {
-    const first = slotAt(call, index);
-    const last = slotAt(call, index + 1);
-    if (first === undefined || last === undefined) return INVALID_SLOT;
-    given.push({ first, last });
-  }
-  const slots = new Set<number>();
-  for (const { first, last } of given) {
-    if (first > last) {
-      return `ERR start slot number ${first} is greater than end slot number ${last}`;
-    }
-    for (let slot = first; slot <= last; slot++) {
-      if (slots.has(slot)) return `ERR Slot ${slot} specified multiple times`;
-      slots.add(slot);
-    }
-  }
-  return rangesOf(slots);
 }
 
 /** Why slots cannot come here, looked for in the order of Redis. */
@@ -164,13 +148,10 @@ function importProblem(
   }
   const arriving = moves.tasks.filter((task) =>
     task.direction === "here" && !hasEnded(task)
-  );
+  ).flatMap((task) => task.ranges);
   let source: ShardView | undefined = undefined;
   for (const { first, last } of ranges) {
-    const doOverlap = arriving.some((task) =>
-      task.ranges.some((one) => one.first <= last && one.last >= first)
-    );
-    if (doOverlap) {
+    if (arriving.some((one) => overlap(one, { first, last }))) {
       return `overlapping import exists for slot range: ${first}-${last}`;
     }
     for (let slot = first; slot <= last; slot++) {
@@ -185,29 +166,24 @@ function importProblem(
     : undefined;
 }
 
-/** Moves that the arguments behind STATUS or CANCEL name; undefined: an error was replied. */
+/** Moves that the arguments behind STATUS or CANCEL name. Throws `ClientError`. */
 function chosenTasks(
   call: Call,
   { moves }: ClusterNode,
-): readonly MoveTask[] | undefined {
+): readonly MoveTask[] {
   const word = call.argWord(3);
   const isAll = word === "all";
   const argc = isAll ? 4 : 5;
   if (call.argc > 5 || (isAll || word === "id") && call.argc !== argc) {
-    call.reply.error(errors.wrongArity(call.entry.fullName));
-    return undefined;
+    throw new ClientError(errors.wrongArity(call.entry.fullName));
   }
   if (isAll) return moves.tasks;
-  if (word === "id") {
-    return moves.tasks.filter(({ id }) => id === call.argText(4));
-  }
-  call.reply.error(UNKNOWN_ARGUMENT);
-  return undefined;
+  if (word !== "id") throw new ClientError(UNKNOWN_ARGUMENT);
+  return moves.tasks.filter(({ id }) => id === call.argText(4));
 }
 
 function cancelHandler(call: Call, cluster: ClusterNode): void {
-  const tasks = chosenTasks(call, cluster)?.filter((task) => !hasEnded(task));
-  if (tasks === undefined) return;
+  const tasks = chosenTasks(call, cluster).filter((task) => !hasEnded(task));
   cluster.moves.cancel(call, tasks, ({ reply }, count) => reply.integer(count));
 }
 
@@ -225,11 +201,9 @@ const REDIS_STATES: Readonly<Record<MoveState, string>> = {
 };
 
 function statusHandler(call: Call, cluster: ClusterNode): void {
-  const tasks = chosenTasks(call, cluster);
-  if (tasks === undefined) return;
   replyMaps(
     call,
-    tasks.map((task) => [
+    chosenTasks(call, cluster).map((task) => [
       ["id", task.id],
       ["slots", rangesText(task.ranges)],
       ["source", task.source],
@@ -309,29 +283,28 @@ function readGroup(
   for (; index < call.argc; index += 2) {
     // Whatever is no number is the next word.
     if (call.argInteger(index) === undefined) break;
-    const range = readRange(call, index);
-    if (typeof range === "string") return range;
-    for (let slot = range.first; slot <= range.last; slot++) {
+    const first = needSlot(call, index);
+    if (index + 1 >= call.argc) return "ERR No end slot for final slot range";
+    const last = needSlot(call, index + 1);
+    if (first > last) {
+      return `ERR Start slot number ${first} is greater than end slot number ${last}.`;
+    }
+    for (let slot = first; slot <= last; slot++) {
       const here = view.ownerOf(slot);
       if (here === undefined) return `ERR Slot ${slot} has no node served.`;
       owner ??= here;
       if (here !== owner) return "ERR Requested slots span multiple shards";
     }
-    const earlier = ranges.find((one) => overlap(one, range));
+    const earlier = ranges.find((one) => overlap(one, { first, last }));
     if (earlier !== undefined) {
-      return `ERR Slot range ${range.first}-${range.last} overlaps with previous range ${earlier.first}-${earlier.last}.`;
+      return `ERR Slot range ${first}-${last} overlaps with previous range ${earlier.first}-${earlier.last}.`;
     }
-    ranges.push(range);
+    ranges.push({ first, last });
   }
   if (owner === undefined) return "ERR No slot ranges specified";
   if (owner !== view.myShard) return "ERR Slots are not served by this node.";
-  for (const { first, last } of ranges) {
-    for (let slot = first; slot <= last; slot++) {
-      if (moves.isMoving(slot)) {
-        return `ERR I am already migrating slot ${slot}.`;
-      }
-    }
-  }
+  const moving = slotsOf(ranges).find((slot) => moves.isMoving(slot));
+  if (moving !== undefined) return `ERR I am already migrating slot ${moving}.`;
   const isTwice = before.some((group) =>
     group.ranges.some((one) => ranges.some((other) => overlap(one, other)))
   );
@@ -348,17 +321,6 @@ function readGroup(
     return "ERR Slot migration can only be used on primary nodes.";
   }
   return { group: { ranges, to }, next: index + 2 };
-}
-
-function readRange(call: Call, index: number): SlotRange | string {
-  const first = slotAt(call, index);
-  if (first === undefined) return INVALID_SLOT;
-  if (index + 1 >= call.argc) return "ERR No end slot for final slot range";
-  const last = slotAt(call, index + 1);
-  if (last === undefined) return INVALID_SLOT;
-  return first > last
-    ? `ERR Start slot number ${first} is greater than end slot number ${last}.`
-    : { first, last };
 }
 
 /** States by the names that Valkey has for them. */

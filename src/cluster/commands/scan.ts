@@ -16,7 +16,7 @@ import {
   pattern,
   string,
 } from "../../framework/spec.ts";
-import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { inCluster, needSlot } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `CLUSTERSCAN` */
@@ -84,22 +84,16 @@ function readCursor(call: Call): Cursor | "start" | undefined {
 function clusterscanHandler(call: Call, cluster: ClusterNode): void {
   const { reply } = call;
   const cursor = readCursor(call);
-  if (cursor === undefined) {
-    reply.error("ERR Invalid cursor");
-    return;
-  }
+  if (cursor === undefined) return reply.error("ERR Invalid cursor");
   const options = readScanOptions(call, 2, SCAN_TYPE | SCAN_IN_SLOT);
   if (options === undefined) return;
   const filter = filterOf(call, options);
   if (filter.type === NO_TYPE) {
-    reply.error(`ERR unknown type name '${call.argPrinted(options.type)}'`);
-    return;
+    return reply.error(
+      `ERR unknown type name '${call.argPrinted(options.type)}'`,
+    );
   }
-  const slot = options.slot === 0 ? undefined : slotAt(call, options.slot);
-  if (options.slot !== 0 && slot === undefined) {
-    reply.error(INVALID_SLOT);
-    return;
-  }
+  const slot = options.slot === 0 ? undefined : needSlot(call, options.slot);
   const only = slot ?? (filter.slot < 0 ? undefined : filter.slot);
   if (cursor === "start") {
     // The client finds the node by this.

@@ -1,6 +1,6 @@
 /** `CLUSTER SLOT-STATS`, as Redis 8.2 and Valkey 8 have it. */
 
-import { SLOT_COUNT } from "../../core/mod.ts";
+import { SLOT_COUNT, slotsOf } from "../../base/slot_ranges.ts";
 import { SlotStatistic } from "../slot_statistics.ts";
 import type { Call } from "../../framework/call.ts";
 import * as errors from "../../framework/errors.ts";
@@ -14,7 +14,7 @@ import {
   string,
   token,
 } from "../../framework/spec.ts";
-import { inCluster, INVALID_SLOT, slotAt } from "./_in_cluster.ts";
+import { inCluster, needSlot } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 import { optionsOf } from "../options.ts";
 
@@ -89,15 +89,11 @@ function enabledMetrics(call: Call): OptionalMetric[] {
 function rowsOf(call: Call, cluster: ClusterNode): Row[] {
   const counts = cluster.keys.countAll();
   const enabled = enabledMetrics(call);
-  const { view } = cluster;
-  return view.myShard.slots.flatMap(({ first, last }) =>
-    Array.from({ length: last - first + 1 }, (_, index) => {
-      const slot = first + index;
-      const metrics = new Map([["key-count", counts[slot]]]);
-      for (const { name, of } of enabled) metrics.set(name, of(cluster, slot));
-      return { slot, metrics };
-    })
-  );
+  return slotsOf(cluster.view.myShard.slots).map((slot) => {
+    const metrics = new Map([["key-count", counts[slot]]]);
+    for (const { name, of } of enabled) metrics.set(name, of(cluster, slot));
+    return { slot, metrics };
+  });
 }
 
 function replyRows({ reply }: Call, rows: readonly Row[]): void {
@@ -121,19 +117,14 @@ function slotStatsHandler(call: Call, cluster: ClusterNode): void {
 }
 
 function replyRange(call: Call, cluster: ClusterNode): void {
-  const [first, last] = [slotAt(call, 3), slotAt(call, 4)];
-  if (first === undefined || last === undefined) {
-    call.reply.error(INVALID_SLOT);
-  } else if (first > last) {
-    call.reply.error(
+  const [first, last] = [needSlot(call, 3), needSlot(call, 4)];
+  if (first > last) {
+    return call.reply.error(
       `ERR Start slot number ${first} is greater than end slot number ${last}`,
     );
-  } else {
-    replyRows(
-      call,
-      rowsOf(call, cluster).filter(({ slot }) => first <= slot && slot <= last),
-    );
   }
+  const rows = rowsOf(call, cluster);
+  replyRows(call, rows.filter(({ slot }) => first <= slot && slot <= last));
 }
 
 /** How rows are to be ordered. */
@@ -146,8 +137,7 @@ function replyOrdered(call: Call, cluster: ClusterNode): void {
   const metric = call.argWord(3);
   const isCounted = enabledMetrics(call).some(({ name }) => name === metric);
   if (metric !== "key-count" && !isCounted) {
-    call.reply.error("ERR Unrecognized sort metric for ORDERBY.");
-    return;
+    return call.reply.error("ERR Unrecognized sort metric for ORDERBY.");
   }
   const order = readOrder(call);
   if (order === undefined) return;
@@ -166,24 +156,19 @@ function readOrder(call: Call): Order | undefined {
   for (let index = 4; index < call.argc; index++) {
     const isLimit = call.argIs(index, "limit") && index + 1 < call.argc;
     const isOrder = call.argIs(index, "asc") || call.argIs(index, "desc");
-    if (!isLimit && !isOrder) {
-      call.reply.error(errors.SYNTAX);
-      return undefined;
-    }
+    if (!isLimit && !isOrder) return call.refuse(errors.SYNTAX);
     const before = isLimit ? limit : isAscending;
     if (isLimit) {
       limit = call.needIntegerIn(++index, 1, SLOT_COUNT, LIMIT_RANGE);
       if (limit === undefined) return undefined;
     } else isAscending = call.argIs(index, "asc");
     if (before !== undefined) {
-      call.reply.error("ERR Multiple filters of the same type are disallowed.");
-      return undefined;
+      return call.refuse(
+        "ERR Multiple filters of the same type are disallowed.",
+      );
     }
   }
-  return {
-    limit: limit ?? SLOT_COUNT,
-    isAscending: isAscending ?? false,
-  };
+  return { limit: limit ?? SLOT_COUNT, isAscending: isAscending ?? false };
 }
 
 const LIMIT_RANGE =

@@ -16,6 +16,7 @@ import {
   changeHandler,
   inCluster,
   INVALID_SLOT,
+  reversedRange,
   slotAt,
 } from "./_in_cluster.ts";
 import type { ChangeSpec } from "../node/queued_requests.ts";
@@ -54,34 +55,18 @@ export const clusterAddslotsrange: ChangeSpec = {
 
 /** `CLUSTER DELSLOTS` */
 export const clusterDelslots: ChangeSpec = {
+  ...clusterAddslots,
   name: "delslots",
   summary: "Leaves slots without an owner.",
-  since: "3.0.0",
-  group: "cluster",
-  complexity: "O(N) for N slots",
-  arity: -3,
-  flags: ["admin", "stale", "no_async_loading"],
-  arguments: [integer("slot", MULTIPLE)],
   clusterRequest: (call) => readSlots(call, "delete slots"),
-  traits: { scope: "cluster" },
-  handler: changeHandler,
 };
 
 /** `CLUSTER DELSLOTSRANGE` */
 export const clusterDelslotsrange: ChangeSpec = {
+  ...clusterAddslotsrange,
   name: "delslotsrange",
   summary: "Leaves slot ranges without an owner.",
-  since: "7.0.0",
-  group: "cluster",
-  complexity: "O(N) for N slots",
-  arity: -4,
-  flags: ["admin", "stale", "no_async_loading"],
-  arguments: [
-    block("range", [integer("start-slot"), integer("end-slot")], MULTIPLE),
-  ],
   clusterRequest: (call) => readRanges(call, "delete slots"),
-  traits: { scope: "cluster" },
-  handler: changeHandler,
 };
 
 /** `CLUSTER FLUSHSLOTS` */
@@ -156,9 +141,7 @@ function readRanges(
       return { kind, ranges, problem: INVALID_SLOT };
     }
     if (first > last) {
-      const problem =
-        `ERR start slot number ${first} is greater than end slot number ${last}`;
-      return { kind, ranges, problem };
+      return { kind, ranges, problem: reversedRange({ first, last }) };
     }
     ranges.push({ first, last });
   }

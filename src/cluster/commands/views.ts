@@ -138,19 +138,13 @@ export const clusterReplicas: CommandSpec = {
 
 /** `CLUSTER SLAVES` */
 export const clusterSlaves: CommandSpec = {
+  ...clusterReplicas,
   name: "slaves",
   summary: "Is the older name of CLUSTER REPLICAS.",
   since: "3.0.0",
-  group: "cluster",
-  complexity: "O(N) for N nodes",
-  arity: 3,
-  flags: ["admin", "stale"],
-  tips: ["nondeterministic_output"],
   docFlags: ["deprecated"],
   deprecatedSince: "5.0.0",
   replacedBy: "`CLUSTER REPLICAS`",
-  arguments: [string("node-id")],
-  handler: inCluster(replicasHandler),
 };
 
 /** `CLUSTER COUNT-FAILURE-REPORTS` */

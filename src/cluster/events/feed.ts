@@ -198,8 +198,6 @@ export class Feed implements FlowEvents {
     }
   }
 
-  onNote(): void {}
-
   onRoom(): void {
     this.#stream?.resume();
   }

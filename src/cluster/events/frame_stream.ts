@@ -57,17 +57,7 @@ export class FrameStream {
 
   /** Sends as much as the flow has room for. */
   resume(): void {
-    const waiting = this.#waiting;
-    let count = 0;
-    for (; count < waiting.length; count++) {
-      const bytes = waiting[count];
-      const sent = this.flow.offer(bytes);
-      this.waitingBytes -= sent;
-      if (sent === bytes.length) continue;
-      waiting[count] = bytes.subarray(sent);
-      break;
-    }
-    waiting.splice(0, count);
+    this.waitingBytes -= this.flow.offerAll(this.#waiting);
   }
 
   /** Passes each frame that the bytes complete to `take`, as byte strings. */

@@ -19,7 +19,8 @@ export interface LeaseBackend {
 /** The leases of one owner. */
 export class KeptLeases {
   readonly #backend: LeaseBackend;
-  readonly #leases = new Set<KeptLease>();
+  /** For each lease that is kept, the function that stops its renewals. */
+  readonly #kept = new Set<() => void>();
 
   constructor(backend: LeaseBackend) {
     this.#backend = backend;
@@ -27,67 +28,34 @@ export class KeptLeases {
 
   /** Renews a lease that has just begun, until it is released or has ended. */
   keep(id: string, ttlMs: number, onEnded: () => void): Lease {
-    const lease = new KeptLease(id, ttlMs, this.#backend, (isEnded) => {
-      this.#leases.delete(lease);
-      if (isEnded) onEnded();
-    });
-    this.#leases.add(lease);
-    return lease;
+    const backend = this.#backend;
+    const { setTimer = setRuntimeTimer } = backend;
+    const stop = (): void => {
+      if (this.#kept.delete(stop)) cancelRenewal();
+    };
+    const renew = async (): Promise<void> => {
+      // Without an answer it may still be there: only the store can say.
+      const isThere = await backend.renew(id).catch(() => true);
+      if (!this.#kept.has(stop)) return;
+      if (isThere) cancelRenewal = setTimer(renew, ttlMs / RENEWALS);
+      else {
+        stop();
+        onEnded();
+      }
+    };
+    let cancelRenewal = setTimer(renew, ttlMs / RENEWALS);
+    this.#kept.add(stop);
+    return {
+      id,
+      async release() {
+        stop();
+        await backend.release(id).catch(() => {});
+      },
+    };
   }
 
   /** Renews them no more, as if their owner were gone. */
   abandon(): void {
-    for (const lease of [...this.#leases]) lease.abandon();
-  }
-}
-
-class KeptLease implements Lease {
-  readonly id: string;
-  readonly #ttlMs: number;
-  readonly #backend: LeaseBackend;
-  readonly #onOver: (isEnded: boolean) => void;
-  #cancelRenewal: (() => void) | undefined = undefined;
-  #isKept = true;
-
-  /** @param onOver it is renewed no more; has it ended by itself? */
-  constructor(
-    id: string,
-    ttlMs: number,
-    backend: LeaseBackend,
-    onOver: (isEnded: boolean) => void,
-  ) {
-    this.id = id;
-    this.#ttlMs = ttlMs;
-    this.#backend = backend;
-    this.#onOver = onOver;
-    this.#renewLater();
-  }
-
-  #renewLater(): void {
-    const { setTimer = setRuntimeTimer } = this.#backend;
-    this.#cancelRenewal = setTimer(() => this.#renew(), this.#ttlMs / RENEWALS);
-  }
-
-  async #renew(): Promise<void> {
-    // Without an answer it may still be there: only the store can say.
-    const isThere = await this.#backend.renew(this.id).catch(() => true);
-    if (!this.#isKept) return;
-    if (isThere) this.#renewLater();
-    else this.#end(true);
-  }
-
-  #end(isEnded: boolean): void {
-    this.#isKept = false;
-    this.#cancelRenewal?.();
-    this.#onOver(isEnded);
-  }
-
-  abandon(): void {
-    if (this.#isKept) this.#end(false);
-  }
-
-  async release(): Promise<void> {
-    this.abandon();
-    await this.#backend.release(this.id).catch(() => {});
+    for (const stop of this.#kept) stop();
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { sleep } from "../../base/sleep.ts";
+import type { MessageLog } from "../../monitoring/log/log.ts";
 import {
   type Change,
   type Entry,
@@ -26,11 +27,6 @@ export interface Swap {
   readonly value: string | null;
 }
 
-/** Receives warnings about the store. */
-interface WarningLog {
-  warning(message: string): void;
-}
-
 /** A key and what it had last; `null`: it is gone. */
 interface Known {
   readonly value: string | null;
@@ -40,7 +36,7 @@ interface Known {
 /** A local replica of the whole store, kept current by a watch. */
 export class StoreMirror {
   readonly #store: Store;
-  readonly #log: WarningLog;
+  readonly #log: Pick<MessageLog, "warning">;
   readonly #onChange: (keys: readonly string[], isOthers: boolean) => void;
   readonly #known = new Map<string, Known>();
   /** Revision up to which everything is known. */
@@ -57,7 +53,7 @@ export class StoreMirror {
    */
   constructor(
     store: Store,
-    log: WarningLog,
+    log: Pick<MessageLog, "warning">,
     onChange: (keys: readonly string[], isOthers: boolean) => void,
   ) {
     this.#store = store;
@@ -125,13 +121,14 @@ export class StoreMirror {
     else if (entry !== undefined) this.note(entry);
   }
 
-  /** Finds out whether the store has lost something, as soon as it answers. */
-  async #verify(): Promise<void> {
+  /** `refresh`, which resolves to false if the store is out of reach. */
+  async tryRefresh(): Promise<boolean> {
     try {
       await this.refresh();
+      return true;
     } catch (error) {
-      // The watch says so when the store is back.
       if (!(error instanceof StoreError)) throw error;
+      return false;
     }
   }
 
@@ -174,12 +171,9 @@ export class StoreMirror {
         this.#revision = Math.max(this.#revision, revision);
         this.#apply(changes, revision, true);
       },
-      onForgotten: () => {
-        this.follow();
-      },
-      onInterrupted: () => {
-        this.#verify();
-      },
+      onForgotten: () => this.follow(),
+      // If the store is still away, the watch says so again when it is back.
+      onInterrupted: () => this.tryRefresh(),
     });
   }
 
@@ -223,28 +217,16 @@ export class StoreMirror {
         );
       }
       await sleep(RETRY_MS);
-      if (!await this.#hasMoved(swaps)) continue;
-      return swaps.every(({ key, value }) => this.#valueOf(key) === value);
+      if (!await this.tryRefresh() || !this.#isOvertaken(swaps)) continue;
+      return swaps.every(({ key, value }) =>
+        (this.get(key)?.value ?? null) === value
+      );
     }
   }
 
   /** Whether an entry has changed since, so that the request is over. */
-  async #hasMoved(swaps: readonly Swap[]): Promise<boolean> {
-    try {
-      await this.refresh();
-    } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-      return false;
-    }
-    return this.#isOvertaken(swaps);
-  }
-
   #isOvertaken(swaps: readonly Swap[]): boolean {
     return swaps.some(({ key, revision }) => this.revisionOf(key) !== revision);
-  }
-
-  #valueOf(key: string): string | null {
-    return this.#known.get(key)?.value ?? null;
   }
 
   /** Revision of an entry's last change, as far as is known; 0: there is none. */

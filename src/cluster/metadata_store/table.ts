@@ -48,6 +48,13 @@ interface Item extends Entry {
   readonly leaseId?: string;
 }
 
+interface TableWatch {
+  readonly prefix: string;
+  readonly watcher: Watcher;
+  /** All changes up to this revision have been told. */
+  after: number;
+}
+
 /** Revision of an empty store, as etcd's. */
 const FIRST_REVISION = 1;
 
@@ -193,12 +200,10 @@ export class StoreTable {
   }
 
   watch(prefix: string, after: number, watcher: Watcher): Watch {
-    const watch = new TableWatch(this, prefix, after, watcher, () => {
-      this.#watches.delete(watch);
-    });
+    const watch = { prefix, after, watcher };
     this.#watches.add(watch);
     this.#tellLater();
-    return watch;
+    return { close: () => void this.#watches.delete(watch) };
   }
 
   /** In a turn of its own, so that a watcher that throws breaks nothing half done. */
@@ -207,53 +212,24 @@ export class StoreTable {
     this.#isTelling = true;
     queueMicrotask(() => {
       this.#isTelling = false;
-      for (const watch of [...this.#watches]) watch.advance();
+      for (const watch of [...this.#watches]) this.#advance(watch);
     });
   }
-}
 
-class TableWatch implements Watch {
-  readonly #table: StoreTable;
-  readonly #prefix: string;
-  readonly #watcher: Watcher;
-  readonly #onClosed: () => void;
-  #after: number;
-  #isClosed = false;
-
-  constructor(
-    table: StoreTable,
-    prefix: string,
-    after: number,
-    watcher: Watcher,
-    onClosed: () => void,
-  ) {
-    this.#table = table;
-    this.#prefix = prefix;
-    this.#after = after;
-    this.#watcher = watcher;
-    this.#onClosed = onClosed;
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#onClosed();
-  }
-
-  /** Tells of all that has happened since it was called last. */
-  advance(): void {
-    if (this.#isClosed) return;
-    const steps = this.#table.since(this.#after);
+  /** Tells a watcher of all that has happened since it was told last. */
+  #advance(watch: TableWatch): void {
+    if (!this.#watches.has(watch)) return;
+    const steps = this.since(watch.after);
     if (steps === undefined) {
-      this.close();
-      this.#watcher.onForgotten();
-      return;
+      this.#watches.delete(watch);
+      return watch.watcher.onForgotten();
     }
     for (const step of steps) {
       // A watcher may close its watch.
-      if (this.#isClosed) return;
-      this.#after = step.revision;
-      const commit = commitOf(step, this.#prefix);
-      if (commit.changes.length > 0) this.#watcher.onCommit(commit);
+      if (!this.#watches.has(watch)) return;
+      watch.after = step.revision;
+      const commit = commitOf(step, watch.prefix);
+      if (commit.changes.length > 0) watch.watcher.onCommit(commit);
     }
   }
 }

@@ -322,7 +322,10 @@ export class ClusterChanges {
         return { error: `ERR ${problem}` };
       }
     }
-    return anotherStore(other);
+    return {
+      error:
+        `ERR Node ${other.node} uses a different cluster-store: all nodes of a cluster must use the same one`,
+    };
   }
 
   /** Publishes the address of a node that has none. One that has yet to register adds its other facts. */
@@ -410,17 +413,8 @@ function join(
   ];
 }
 
-function anotherStore({ node }: MetNode): Answer {
-  return {
-    error:
-      `ERR Node ${node} uses a different cluster-store: all nodes of a cluster must use the same one`,
-  };
-}
-
 /** The answer where the store cannot be asked; throws what else went wrong. */
 function outOfReach(error: unknown): Answer {
   if (!(error instanceof StoreError)) throw error;
-  return {
-    error: `ERR The cluster store is unreachable: ${error.message}`,
-  };
+  return { error: `ERR The cluster store is unreachable: ${error.message}` };
 }

@@ -4,6 +4,7 @@
  */
 
 import { sha1 } from "../../base/sha1.ts";
+import { jsonObject } from "../json_object.ts";
 
 const CHECK_DIGITS = 16;
 
@@ -17,17 +18,12 @@ export function withCheck(json: string): string {
   return `${members},"check":"${checkOf(members)}"}\n`;
 }
 
-/** The members of a file's object; undefined if it is no JSON, or its checksum is wrong. */
+/** The members of a file's object; none if it is no JSON, or its checksum is wrong. */
 export function parseChecked(
   text: string,
-): Readonly<Record<string, unknown>> | undefined {
+): Readonly<Record<string, unknown>> {
   const check = /,"check":"(\w*)"}\s*$/.exec(text);
-  if (check !== null && check[1] !== checkOf(text.slice(0, check.index))) {
-    return undefined;
-  }
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
+  const isCorrupt = check !== null &&
+    check[1] !== checkOf(text.slice(0, check.index));
+  return isCorrupt ? {} : jsonObject(text);
 }

@@ -17,14 +17,15 @@ import { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import {
   answerIdentityRequests,
-  lookUp,
+  identify,
   type MeetingPlace,
+  type MetNode,
 } from "./meeting.ts";
 import { OutdatedNodes } from "./outdated_nodes.ts";
 import { isOutdated } from "../topology/formats.ts";
 import { UNKNOWN_FACTS } from "../topology/node_facts.ts";
 import { PeerCheck } from "./peer_check.ts";
-import { Publishing } from "./publishing.ts";
+import { type Audience, Broadcasts } from "../bus/broadcasts.ts";
 import { ReachReports } from "./reach_reports.ts";
 import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
@@ -52,7 +53,9 @@ export class ClusterBus {
   readonly duplicates: DuplicateCheck;
   readonly outdated: OutdatedNodes;
   readonly #port: ClusterPort;
-  readonly #publishing: Publishing;
+  readonly #broadcasts: Broadcasts;
+  /** The other nodes that get a message of PUBLISH, and those that get one of SPUBLISH. */
+  #audiences: Record<Audience, readonly string[]> = { channel: [], shard: [] };
   readonly #reports: ReachReports;
   /** Name by which the others know this node. */
   #me: string;
@@ -97,26 +100,35 @@ export class ClusterBus {
     answerIdentityRequests(this.links);
     this.peerCheck = new PeerCheck(server, store, port);
     this.duplicates = new DuplicateCheck(server, identity, port);
-    this.outdated = new OutdatedNodes(
-      port,
-      store,
-      (text) => server.log.cluster.warning(text),
-    );
+    this.outdated = new OutdatedNodes(port, store, server.log.cluster);
     this.#reports = new ReachReports(this.links, server.log.cluster);
-    this.#publishing = new Publishing(
-      server,
+    this.#broadcasts = new Broadcasts(
       this.links,
-      events.onShardMessage,
+      server.pubsub.receive,
+      () => optionsOf(server).clusterLinkSendbufLimit,
     );
+    server.pubsub.sendElsewhere = (audience, channel, message) => {
+      if (audience === "shard") events.onShardMessage(channel, message);
+      const nodes = this.#audiences[audience];
+      this.#broadcasts.publish(nodes, audience, channel, message);
+    };
   }
 
   get links(): Links {
     return this.#port.links;
   }
 
-  /** Finds out who is at an address, for CLUSTER MEET; resolves to an error text if it cannot. */
-  lookUp(place: MeetingPlace): ReturnType<typeof lookUp> {
-    return lookUp(this.#port, place);
+  /** For CLUSTER MEET: the node at an address, and this one's address towards it; or an error text. */
+  async lookUp(
+    { host, busPort: port }: MeetingPlace,
+  ): Promise<{ other: MetNode; ownIp: string } | string> {
+    try {
+      const { node, ownIp } = await identify(this.#port, { host, port });
+      return { other: { node, ip: host }, ownIp };
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : error;
+      return `ERR Cannot reach the node at ${host} on cluster bus port ${port}: ${reason}`;
+    }
   }
 
   /** Lets others in; false if the port cannot be had, and the log says why. */
@@ -152,12 +164,15 @@ export class ClusterBus {
       if (isOutdated(facts) && nodes.has(id)) this.links.hurry(id);
     }
     this.outdated.follow(view);
-    this.#publishing.follow(view);
+    const isOther = (node: string) => node !== me;
+    const shard = [myShard.master, ...myShard.replicas].map(({ id }) => id)
+      .filter(isOther);
+    this.#audiences = { channel: [...nodes.keys()].filter(isOther), shard };
     this.#reports.follow(view);
     const peers = new Map<string, NodeAddress>();
-    for (const { id } of [myShard.master, ...myShard.replicas]) {
+    for (const id of shard) {
       const address = addresses.get(id);
-      if (id !== me && address !== undefined) peers.set(id, address);
+      if (address !== undefined) peers.set(id, address);
     }
     this.heartbeats.follow(peers);
   }
@@ -178,14 +193,14 @@ export class ClusterBus {
         : link.createdMs,
       waitingBytes: all.filter((other) => isSameWay(link, other)).reduce(
         (sum, { waitingBytes }) => sum + waitingBytes,
-        link.isOutgoing ? this.#publishing.waitingBytes(link.peer.node) : 0,
+        link.isOutgoing ? this.#broadcasts.waitingBytes(link.peer.node) : 0,
       ),
     }));
   }
 
   /** How often a link was closed, because too much waited for the node. */
   get overflowCount(): number {
-    return this.#publishing.overflowCount;
+    return this.#broadcasts.overflowCount;
   }
 }
 

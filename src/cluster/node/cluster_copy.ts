@@ -7,7 +7,7 @@
  */
 
 import { decodeText } from "../../base/byte_string.ts";
-import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import {
   type ClusterDocument,
@@ -68,7 +68,6 @@ export class ClusterCopy {
         shardOf(remembered.document, node) !== undefined;
       return isOurs ? remembered : undefined;
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
       this.#warn(error);
       return undefined;
     }
@@ -92,7 +91,6 @@ export class ClusterCopy {
       });
       this.#text = text;
     } catch (error) {
-      if (!(error instanceof FileError)) throw error;
       this.#warn(error);
     }
   }
@@ -119,16 +117,14 @@ export class ClusterCopy {
       this.#text = text;
     } catch (error) {
       file?.discard();
-      if (!(error instanceof FileError)) throw error;
       this.#warn(error);
     }
   }
 
-  #warn(error: FileError): void {
+  #warn(error: unknown): void {
+    if (!(error instanceof FileError)) throw error;
     this.#log.warning(
-      `Cannot save a copy of the cluster configuration to ${this.#path}: ${
-        fileErrorText(error)
-      }`,
+      `Cannot save a copy of the cluster configuration to ${this.#path}: ${error.message}`,
     );
   }
 
@@ -150,9 +146,7 @@ function textOf({ cluster, document, facts }: Remembered): string {
 }
 
 function parse(text: string): Remembered | undefined {
-  const content = parseChecked(text);
-  if (content === undefined) return undefined;
-  const { format, cluster, document, nodes } = content;
+  const { format, cluster, document, nodes } = parseChecked(text);
   const stored = parseDocument(JSON.stringify(document ?? null));
   if (format !== FORMAT || stored.kind !== "document") return undefined;
   const facts = Object.entries(Object(nodes)).map(([node, each]) =>

@@ -5,7 +5,7 @@
 
 import type { Secrets } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
-import type { StoreCompactor } from "../metadata_store/compactor.ts";
+import { StoreCompactor } from "../metadata_store/compactor.ts";
 import type { Store } from "../metadata_store/store.ts";
 import type { ClusterRequest } from "../topology/changes.ts";
 import { ReadyReplies, type ReadyReply } from "../topology/ready_replies.ts";
@@ -37,7 +37,6 @@ import { NodeShard } from "./node_shard.ts";
 import { SlotJournal } from "../slot_migration/node/slot_journal.ts";
 import { NodeSlotKeys } from "./slot_keys.ts";
 import { SlotUsage } from "./slot_usage.ts";
-import { newCompactor } from "./store_compaction.ts";
 import { Transactions } from "../transactions/node/transactions.ts";
 import { StrayKeys } from "./stray_keys.ts";
 import { ViewTracker } from "./view_tracker.ts";
@@ -49,9 +48,9 @@ import type { Server } from "../../server/server.ts";
 import type { LocalNode } from "./local_node.ts";
 import type { MeetingPlace } from "./meeting.ts";
 import type { ProcessLocks } from "./process_locks.ts";
-import type { SlotRange } from "../../base/slot_ranges.ts";
+import { type SlotRange, slotsOf } from "../../base/slot_ranges.ts";
 import type { Sharding } from "../../framework/services.ts";
-import { CLUSTER_OPTIONS } from "../options.ts";
+import { CLUSTER_OPTIONS, optionsOf } from "../options.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 import { Catalog } from "../catalog/node/catalog.ts";
 import { SharedCode } from "../catalog/node/shared_code.ts";
@@ -134,7 +133,16 @@ export class ClusterNode implements LocalNode, Sharding {
       (view, before) => this.#follow(view, before),
       () => this.bus.duplicates,
     );
-    this.#compactor = newCompactor(server, store, tracker);
+    this.#compactor = new StoreCompactor({
+      store,
+      log: server.log.cluster,
+      policy: () => optionsOf(server).clusterStoreCompaction,
+      // Of the nodes that run, the one with the lowest id compacts the store.
+      isResponsible: () =>
+        this.view.nodes.values().every(({ id, health }) =>
+          health !== "online" || id >= this.view.me
+        ),
+    });
     this.bus = new ClusterBus(server, identity, store, secrets, {
       onChange: (node) => {
         this.#offsets.forget(node);
@@ -180,11 +188,7 @@ export class ClusterNode implements LocalNode, Sharding {
       scripting,
       tracker,
       links,
-      {
-        hasData: () => this.#hasData,
-        mayWrite,
-        isStoreWritable,
-      },
+      { hasData: () => this.#hasData, mayWrite, isStoreWritable },
     );
     this.settings = new SharedSettings(server, catalog);
     this.code = new SharedCode(server, {
@@ -408,12 +412,11 @@ export class ClusterNode implements LocalNode, Sharding {
 
   /** Tells those who hear of changed keys which ones have gone to another shard. */
   #tellOfLeavers(view: ClusterView, before: ClusterView): void {
-    const left = new Set<number>();
-    for (const { first, last } of before.myShard.slots) {
-      for (let slot = first; slot <= last; slot++) {
-        if (view.ownerOf(slot) !== view.myShard) left.add(slot);
-      }
-    }
+    const left = new Set(
+      slotsOf(before.myShard.slots).filter((slot) =>
+        view.ownerOf(slot) !== view.myShard
+      ),
+    );
     if (left.size === 0) return;
     const { core, changeLog } = this.server;
     changeLog.keysLeft((key) => left.has(core.slotOf(key)));
@@ -462,7 +465,7 @@ export class ClusterNode implements LocalNode, Sharding {
     return this.#replies.get(
       name,
       this.routing.approachOf(client),
-      core.x.replyProtocol(),
+      core.x.replyProtocol() === 3 ? 3 : 2,
       clock.monotonicMs(),
     );
   }
@@ -510,10 +513,7 @@ export class ClusterNode implements LocalNode, Sharding {
   }
 
   #finishLater(call: Call, act: () => Promise<Answer>): void {
-    if (!call.canBlock) {
-      call.reply.error(ALONE);
-      return;
-    }
+    if (!call.canBlock) return call.reply.error(ALONE);
     UnfinishedCommand.replyAfter(call, async () => {
       const result = await act();
       return (later) => answer(later, result);

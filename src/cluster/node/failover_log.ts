@@ -44,11 +44,19 @@ export function abortedText(reason: GiveUpReason): string {
   return `Failover aborted: ${reason}${ADVICE[reason] ?? ""}`;
 }
 
+/** Dependencies of {@linkcode FailoverLog}. */
+export interface FailoverLogParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly log: { notice(text: string): void; warning(text: string): void };
+  /** This node serves in the place of a master whose last sign is so long ago. */
+  readonly onFailover?: (milliseconds: number) => void;
+}
+
 /** Logs each step of a failover with its elapsed time. */
 export class FailoverLog {
-  readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #log: { notice(text: string): void; warning(text: string): void };
-  readonly #onEnd: (milliseconds: number) => void;
+  readonly #clock: FailoverLogParts["clock"];
+  readonly #log: FailoverLogParts["log"];
+  readonly #onFailover: FailoverLogParts["onFailover"];
   /** It has followed a master, whom it can miss. */
   #hasFollowed = false;
   /** When the master that is missed gave its last sign. */
@@ -56,13 +64,8 @@ export class FailoverLog {
   /** When this node took the place of a master that it followed; -Infinity if it did not. */
   takenOverMs = -Infinity;
 
-  /** @param onEnd told how long clients had no master, since its last sign */
-  constructor(
-    clock: Pick<Clock, "monotonicMs">,
-    log: { notice(text: string): void; warning(text: string): void },
-    onEnd: (milliseconds: number) => void = () => {},
-  ) {
-    this.#onEnd = onEnd;
+  constructor({ clock, log, onFailover }: FailoverLogParts) {
+    this.#onFailover = onFailover;
     this.#clock = clock;
     this.#log = log;
   }
@@ -139,7 +142,7 @@ export class FailoverLog {
   noteServing(): void {
     if (this.#missedMs === undefined) return;
     this.#tell("Failover complete; serving clients");
-    this.#onEnd(this.#clock.monotonicMs() - this.#missedMs);
+    this.#onFailover?.(this.#clock.monotonicMs() - this.#missedMs);
     this.#missedMs = undefined;
   }
 

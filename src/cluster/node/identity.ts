@@ -116,7 +116,7 @@ function parse(path: string, bytes: Uint8Array): Ids {
       `${path} is a Redis Cluster configuration file, and AiKv uses a different format. Set cluster-config-file to a file that does not exist yet.`,
     );
   }
-  const { format, node, cluster } = parseChecked(decodeText(bytes) ?? "") ?? {};
+  const { format, node, cluster } = parseChecked(decodeText(bytes) ?? "");
   if (format === FORMAT && isId(node) && isId(cluster)) {
     return { node, cluster };
   }

@@ -40,20 +40,3 @@ export async function identify(
   const { from } = await port.links.askUnknownNode(stream, WHO, "", answerMs);
   return { ...from, ownIp: hostOf(stream.localAddress) };
 }
-
-/**
- * Asks who is there. Resolves to that node, and to the address that this one has
- * towards it; or to an error text.
- */
-export async function lookUp(
-  port: ClusterPort,
-  { host, busPort }: MeetingPlace,
-): Promise<{ other: MetNode; ownIp: string } | string> {
-  try {
-    const { node, ownIp } = await identify(port, { host, port: busPort });
-    return { other: { node, ip: host }, ownIp };
-  } catch (error) {
-    const reason = error instanceof Error ? error.message : error;
-    return `ERR Cannot reach the node at ${host} on cluster bus port ${busPort}: ${reason}`;
-  }
-}

@@ -25,7 +25,7 @@ import type { BusyNode } from "../bus/node/busy_nodes.ts";
 import { ServiceHold } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
 import { identifiedCopy, notedCopy } from "./loaded_copy.ts";
-import { ShardRunner } from "./shard_runner.ts";
+import { NOBODY, ShardRunner } from "./shard_runner.ts";
 import { ShardChannel } from "./shard_channel.ts";
 import type { Server } from "../../server/server.ts";
 import type { Routing } from "./routing.ts";
@@ -113,7 +113,7 @@ export class NodeShard {
   /** The node has left its shard, and has not entered the next one yet. */
   #isEmptying = false;
   /** Called when the node is where the cluster's document has it. */
-  #onSettled: (() => void)[] = [];
+  readonly #onSettled: (() => void)[] = [];
   /** Called when the leadership may have changed, and with the reason when a failover is aborted. */
   readonly #failoverChecks = new Set<(aborted?: string) => void>();
 
@@ -222,9 +222,7 @@ export class NodeShard {
 
   #settle(): void {
     if (!this.#isSettled) return;
-    const waiting = this.#onSettled;
-    this.#onSettled = [];
-    for (const resolve of waiting) resolve();
+    for (const resolve of this.#onSettled.splice(0)) resolve();
   }
 
   #receive(from: string, message: ShardMessage): void {
@@ -690,5 +688,3 @@ export class NodeShard {
 
 /** Process that a leader's run number belongs to: it may have led several shards. */
 const processOf = (run: string) => run.slice(0, run.indexOf("/"));
-
-const NOBODY: MasterAddress = { host: "", port: 0 };

@@ -142,9 +142,7 @@ async function openNode(
       ? undefined
       : new ProcessLocks(files, folder, server.lifecycle.runId);
     if (processes?.takeNode(node) === false) {
-      log.cluster.warning(
-        duplicateText(server, node),
-      );
+      log.cluster.warning(duplicateText(server, node));
       return undefined;
     }
     const cluster = new ClusterNode(
@@ -156,7 +154,7 @@ async function openNode(
     );
     const deadline = sleep(FIRST_READING_MS_MAX);
     const other = !isNew &&
-      await cluster.tracker.findDuplicate(store, deadline);
+      await cluster.tracker.findDuplicate(deadline);
     if (other) {
       log.cluster.warning(duplicateText(server, node, other));
       return undefined;

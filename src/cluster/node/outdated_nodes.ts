@@ -5,6 +5,7 @@
  */
 
 import { AIKV_VERSION } from "../../base/version.ts";
+import type { MessageLog } from "../../monitoring/log/log.ts";
 import { requestUpgrade } from "../bus/handshake.ts";
 import type { ClusterPort } from "../bus/node/cluster_port.ts";
 import { type Store, StoreError } from "../metadata_store/store.ts";
@@ -29,18 +30,14 @@ export function outdatedText(node: string, facts: NodeFacts): string {
 export class OutdatedNodes {
   readonly #port: ClusterPort;
   readonly #store: Store;
-  readonly #warn: (message: string) => void;
+  readonly #log: MessageLog;
   /** The last run of each node that has been looked for. */
   readonly #probed = new Map<string, string>();
 
-  constructor(
-    port: ClusterPort,
-    store: Store,
-    warn: (message: string) => void,
-  ) {
+  constructor(port: ClusterPort, store: Store, log: MessageLog) {
     this.#port = port;
     this.#store = store;
-    this.#warn = warn;
+    this.#log = log;
   }
 
   /**
@@ -100,7 +97,7 @@ export class OutdatedNodes {
     const found = await identify(this.#port, address, CONNECT_MS, ANSWER_MS)
       .catch(() => undefined);
     if (found?.run !== facts.run) return false;
-    this.#warn(`${outdatedText(node, facts)}. ${step}`);
+    this.#log.warning(`${outdatedText(node, facts)}. ${step}`);
     await this.#port.connect(address, CONNECT_MS).then(
       requestUpgrade,
       () => {},

@@ -5,7 +5,7 @@
  * and go on later.
  */
 
-import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 
 const FOLDER = "processes";
@@ -45,9 +45,7 @@ export class ProcessLocks {
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       log.warning(
-        `Other nodes will not detect immediately when this process exits: ${
-          fileErrorText(error)
-        }`,
+        `Other nodes will not detect immediately when this process exits: ${error.message}`,
       );
     }
   }

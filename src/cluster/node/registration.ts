@@ -74,13 +74,12 @@ export class Registration {
    * @param remembered stands in for the store's entry if that is not read by `deadline`
    */
   async findDuplicate(
-    store: Store,
     remembered: NodeFacts | undefined,
     deadline: Promise<void>,
   ): Promise<NodeFacts | undefined> {
     const read = async (key: string): Promise<Entry | undefined> => {
       try {
-        const reading = await Promise.race([store.read(key), deadline]);
+        const reading = await Promise.race([this.#store.read(key), deadline]);
         return reading?.entries.get(key);
       } catch (error) {
         if (!(error instanceof StoreError)) throw error;
@@ -200,7 +199,8 @@ export class Registration {
     const lease = this.#lease ??= await this.#store.openLease(LEASE_MS, () => {
       this.#lease = undefined;
       this.#aliveRevision = undefined;
-      this.#returnAfterLoss();
+      // The store may have lost more than the lease.
+      this.#mirror.tryRefresh().then(() => this.update());
     });
     const outcome = await this.#commitAlive(lease, revision);
     if (outcome.kind === "done") return;
@@ -233,16 +233,6 @@ export class Registration {
       this.#hasRegistered = true;
     }
     return outcome;
-  }
-
-  /** The store may have lost more than the lease. */
-  async #returnAfterLoss(): Promise<void> {
-    try {
-      await this.#mirror.refresh();
-    } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-    }
-    await this.update();
   }
 
   async close(): Promise<void> {

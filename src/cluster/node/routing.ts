@@ -178,9 +178,7 @@ export class Routing {
     // An EXEC that is certain to fail has queued nothing, so it may be that check too.
     if (places !== QUEUED || isCheck || client.isDirtyCas) return slots;
     const { core } = this.#server;
-    for (const { key } of client.watched) {
-      slots.push(core.slotOf(key));
-    }
+    for (const { key } of client.watched) slots.push(core.slotOf(key));
     return slots;
   }
 

@@ -120,15 +120,8 @@ function modeOf(
   executes: Executable | undefined,
   isMaster: boolean,
 ): PauseMode | undefined {
-  switch (executes) {
-    case "all":
-      return undefined;
-    case "reads":
-      return "write";
-    case "nothing":
-      return "data";
-    case undefined:
-      // Others are sent to whoever leads.
-      return isMaster ? "data" : undefined;
-  }
+  // Others are sent to whoever leads.
+  if (executes === undefined) return isMaster ? "data" : undefined;
+  if (executes === "all") return undefined;
+  return executes === "reads" ? "write" : "data";
 }

@@ -12,7 +12,7 @@
  */
 
 import { decodeText } from "../../base/byte_string.ts";
-import { FileError, fileErrorText } from "../../base/file_error.ts";
+import { FileError } from "../../base/file_error.ts";
 import type { Files } from "../../base/interfaces.ts";
 import type { SavedCopy } from "../election/held_copy.ts";
 import { isCount } from "../json_object.ts";
@@ -82,16 +82,13 @@ export class ShardFile {
   #warn(error: unknown): void {
     if (!(error instanceof FileError)) throw error;
     this.#log.warning(
-      `Cannot use ${this.#path}, so this node may need a full sync after a restart: ${
-        fileErrorText(error)
-      }`,
+      `Cannot use ${this.#path}, so this node may need a full sync after a restart: ${error.message}`,
     );
   }
 }
 
 function parse(text: string): ShardNotes | undefined {
   const content = parseChecked(text);
-  if (content === undefined) return undefined;
   const { format, shard, copy, acceptedEpoch, epochs, record, endOffset } =
     content;
   const isValid = format === FORMAT && typeof shard === "string" &&

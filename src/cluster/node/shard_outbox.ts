@@ -35,12 +35,18 @@ interface Progress {
   receivedOffset: number;
 }
 
+/** Dependencies of {@linkcode ShardOutbox}. */
+export interface OutboxParts {
+  readonly watermark: Pick<Watermark, "whenDurable">;
+  readonly gate: ReplyGate;
+  send(node: string, message: ShardMessage): void;
+  /** Sends the last acknowledgement again with another offset; false if `send` has to. */
+  readonly repeat?: (offset: number) => boolean;
+}
+
 /** Marks acknowledgements until the copy may be listed, and delays dismissals. */
 export class ShardOutbox {
-  readonly #watermark: Pick<Watermark, "whenDurable">;
-  readonly #gate: ReplyGate;
-  readonly #send: (to: string, message: ShardMessage) => void;
-  readonly #repeat: ((offset: number) => boolean) | undefined;
+  readonly #parts: OutboxParts;
   #joining: Joining | undefined = undefined;
   #progress: Progress | undefined = undefined;
   /** By node: the latest dismissal, and whether the disk has allowed it. */
@@ -49,16 +55,8 @@ export class ShardOutbox {
     { message: Decline; isSafe: boolean }
   >();
 
-  constructor(
-    watermark: Pick<Watermark, "whenDurable">,
-    gate: ReplyGate,
-    send: (to: string, message: ShardMessage) => void,
-    repeat?: (offset: number) => boolean,
-  ) {
-    this.#repeat = repeat;
-    this.#watermark = watermark;
-    this.#gate = gate;
-    this.#send = send;
+  constructor(parts: OutboxParts) {
+    this.#parts = parts;
   }
 
   /** This node begins to replicate. A new copy is in no earlier snapshot. */
@@ -89,7 +87,7 @@ export class ShardOutbox {
       this.#progress = undefined;
     }
     if (message.kind === "ack") this.#awaitLog(to, message);
-    else this.#send(to, message);
+    else this.#parts.send(to, message);
   }
 
   /** R38. Repeats the latest acknowledgement of a copy with a later offset, if it may. */
@@ -99,9 +97,9 @@ export class ShardOutbox {
       return false;
     }
     // A log that is behind holds up its acknowledgements.
-    if (!this.#gate.isOpen) return false;
+    if (!this.#parts.gate.isOpen) return false;
     progress.receivedOffset = offset;
-    if (progress.reported === progress.latest && this.#repeat?.(offset)) {
+    if (progress.reported === progress.latest && this.#parts.repeat?.(offset)) {
       progress.reportedOffset = offset;
     } else this.#report(progress, offset);
     return true;
@@ -119,13 +117,13 @@ export class ShardOutbox {
     };
     progress.latest = ack;
     const isReported = ack.offset <= progress.receivedOffset;
-    if (!isReported && this.#gate.isOpen) {
+    if (!isReported && this.#parts.gate.isOpen) {
       return this.#report(progress, ack.offset);
     }
     if (isNewPromise) this.#report(progress, progress.reportedOffset);
     if (isReported) return;
     // If the log is given up, the next heartbeat's answer takes this one's place.
-    this.#gate.whenCommitted(
+    this.#parts.gate.whenCommitted(
       () => this.#report(progress, ack.offset),
       () => {},
     );
@@ -141,11 +139,11 @@ export class ShardOutbox {
 
   #acknowledge(to: string, ack: Acknowledgement): void {
     const joining = this.#joining;
-    if (joining === undefined) return this.#send(to, ack);
+    if (joining === undefined) return this.#parts.send(to, ack);
     joining.latest = { to, ack };
     // A copy that was replaced in place is listed, but its log has no base yet (R36).
     const offset = joining.demand === "saved" ? 0 : ack.offset;
-    this.#send(to, { ...ack, offset, isDetached: true });
+    this.#parts.send(to, { ...ack, offset, isDetached: true });
     this.#awaitDisk(joining);
   }
 
@@ -154,10 +152,10 @@ export class ShardOutbox {
     const offset = joining.latest?.ack.offset ?? -1;
     if (joining.phase !== "catching up" || offset < joining.offset) return;
     joining.phase = "saving";
-    this.#watermark.whenDurable(joining.demand, () => {
+    this.#parts.watermark.whenDurable(joining.demand, () => {
       if (this.#joining !== joining) return;
       this.#joining = undefined;
-      this.#send(joining.latest!.to, joining.latest!.ack);
+      this.#parts.send(joining.latest!.to, joining.latest!.ack);
     });
   }
 
@@ -166,15 +164,15 @@ export class ShardOutbox {
     const known = this.#dismissals.get(to);
     if (known !== undefined) {
       known.message = message;
-      if (known.isSafe) this.#send(to, message);
+      if (known.isSafe) this.#parts.send(to, message);
       return;
     }
     const dismissal = { message, isSafe: false };
     this.#dismissals.set(to, dismissal);
-    this.#watermark.whenDurable("saved", () => {
+    this.#parts.watermark.whenDurable("saved", () => {
       if (this.#dismissals.get(to) !== dismissal) return;
       dismissal.isSafe = true;
-      this.#send(to, dismissal.message);
+      this.#parts.send(to, dismissal.message);
     });
   }
 

@@ -6,7 +6,6 @@
  * released go on at once.
  */
 
-import type { Clock } from "../../base/interfaces.ts";
 import type { SetTimer } from "../../base/platform.ts";
 import { toBytes } from "../../base/byte_string.ts";
 import { defer } from "../../base/defer.ts";
@@ -20,7 +19,6 @@ import type {
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
 import type { LocalPauses } from "../election/local_pauses.ts";
 import { ShardMember } from "../election/member.ts";
-import type { ShardMessage } from "../election/messages.ts";
 import {
   parseRecord,
   type RecordMemory,
@@ -31,20 +29,21 @@ import {
 import type { Entry, Outcome, Store, Watch } from "../metadata_store/store.ts";
 import { newerFormatOf } from "../topology/formats.ts";
 import { shardKey } from "../topology/store_keys.ts";
-import type { Watermark } from "../../persistence/mod.ts";
-import type { ReplyGate } from "../../server/clients/reply_gate.ts";
-import { ShardOutbox } from "./shard_outbox.ts";
-import { abortedText, FailoverLog, problemText } from "./failover_log.ts";
+import { type OutboxParts, ShardOutbox } from "./shard_outbox.ts";
+import {
+  abortedText,
+  FailoverLog,
+  type FailoverLogParts,
+  problemText,
+} from "./failover_log.ts";
 import type {
   Direction,
   MasterAddress,
 } from "../../replication/protocol/mod.ts";
 
 /** Dependencies of {@linkcode ShardRunner}. */
-export interface ShardRunnerParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
+export interface ShardRunnerParts extends OutboxParts, FailoverLogParts {
   readonly setTimer: SetTimer;
-  readonly log: { notice(text: string): void; warning(text: string): void };
   readonly store: Store;
   /** Id of the shard. */
   readonly shard: string;
@@ -60,13 +59,8 @@ export interface ShardRunnerParts {
   /** The pauses of the process, which outlast its membership of a shard. */
   readonly pauses?: LocalPauses;
   readonly replication: ShardReplication;
-  readonly watermark: Pick<Watermark, "whenDurable">;
-  readonly gate: ReplyGate;
   /** Address of a node for replicas. */
   addressOf(node: string): MasterAddress;
-  send(node: string, message: ShardMessage): void;
-  /** Sends the last acknowledgement again with another offset; false if `send` has to. */
-  readonly repeat?: (offset: number) => boolean;
   /** It has sent or answered a heartbeat. */
   onHeartbeat?(): void;
   /** Whether replies wait until the replicas in sync have what they tell of. */
@@ -83,8 +77,6 @@ export interface ShardRunnerParts {
   onAuthoritative?(): void;
   /** More of the log is committed. */
   onCommitted?(): void;
-  /** This node serves in the place of a master whose last sign is so long ago. */
-  readonly onFailover?: (milliseconds: number) => void;
   /** A failover to this node, which somebody has asked for, does not happen. */
   readonly onFailoverAborted?: (text: string) => void;
   /** The record has become this. */
@@ -128,7 +120,8 @@ export function historyOf(shard: string, epoch: number): string {
 /** A tick leaves the next heartbeat so much time to make it needless. */
 const HEARTBEAT_MARGIN_MS = 3;
 
-const NOBODY: MasterAddress = { host: "", port: 0 };
+/** The address of a master that is not known. */
+export const NOBODY: MasterAddress = { host: "", port: 0 };
 
 /** Feeds events to the shard's state machine, and carries out its actions. */
 export class ShardRunner {
@@ -168,17 +161,8 @@ export class ShardRunner {
     this.#knowsRecord = memory !== undefined;
     this.#parts = parts;
     this.#recordKey = shardKey(parts.shard);
-    this.#outbox = new ShardOutbox(
-      parts.watermark,
-      parts.gate,
-      parts.send,
-      parts.repeat,
-    );
-    this.#failoverLog = new FailoverLog(
-      parts.clock,
-      parts.log,
-      parts.onFailover,
-    );
+    this.#outbox = new ShardOutbox(parts);
+    this.#failoverLog = new FailoverLog(parts);
     this.#member = new ShardMember(
       { settings, run, newCopy: () => parts.newId(), found, memory, pauses },
       parts.clock.monotonicMs(),

@@ -47,11 +47,6 @@ export class NodeSlotKeys {
     return this.#slots.bytes(slot);
   }
 
-  /** Removes the keys of a slot from all databases. `isLazy` propagates that as `UNLINK`. */
-  flush(slot: number, isLazy: boolean): void {
-    this.removal(slot).step(() => false, isLazy);
-  }
-
   /** Begins to remove all keys of a slot, to which nobody adds any. */
   removal(slot: number): SlotRemoval {
     return this.#slots.remove([slot]);

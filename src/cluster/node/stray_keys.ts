@@ -4,6 +4,7 @@
  */
 
 import { sleep } from "../../base/sleep.ts";
+import { slotsOf } from "../../base/slot_ranges.ts";
 import type { TrimMetrics } from "../topology/texts.ts";
 import { type ClusterView, isElsewhere } from "../topology/view.ts";
 import type { SlotRemoval } from "../../keyspace/mod.ts";
@@ -104,11 +105,7 @@ export class StrayKeys {
 
   #slotsWithKeys(): number[] {
     const counts = this.#node.keys.countAll();
-    const slots: number[] = [];
-    for (let slot = 0; slot < counts.length; slot++) {
-      if (counts[slot] > 0) slots.push(slot);
-    }
-    return slots;
+    return counts.keys().filter((slot) => counts[slot] > 0).toArray();
   }
 
   /** Removes the keys of slots that are other shards'; resolves when there are none. */
@@ -165,10 +162,8 @@ export class StrayKeys {
     const isSame = view.document.owners === before.document.owners &&
       view.myShard.id === before.myShard.id;
     if (isSame) return;
-    for (const { first, last } of before.myShard.slots) {
-      for (let slot = first; slot <= last; slot++) {
-        if (isElsewhere(view, slot)) this.#lost.add(slot);
-      }
+    for (const slot of slotsOf(before.myShard.slots)) {
+      if (isElsewhere(view, slot)) this.#lost.add(slot);
     }
     if (this.#lost.size > 0) this.#removeLater();
   }

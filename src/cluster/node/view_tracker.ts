@@ -4,7 +4,7 @@ import { busPortOf, directPortOf } from "../../base/address.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { AIKV_VERSION } from "../../base/version.ts";
 import { parseRecord } from "../election/record.ts";
-import { type Store, StoreError } from "../metadata_store/store.ts";
+import type { Store } from "../metadata_store/store.ts";
 import { FORMATS_TEXT } from "../topology/formats.ts";
 import {
   type NodeFacts,
@@ -141,12 +141,9 @@ export class ViewTracker {
   }
 
   /** Resolves to the facts of a process that already runs as this node. To be called before `start`. */
-  findDuplicate(
-    store: Store,
-    deadline: Promise<void>,
-  ): Promise<NodeFacts | undefined> {
+  findDuplicate(deadline: Promise<void>): Promise<NodeFacts | undefined> {
     const remembered = this.#remembered.get(this.identity.ids.node);
-    return this.#registration.findDuplicate(store, remembered, deadline);
+    return this.#registration.findDuplicate(remembered, deadline);
   }
 
   /** Follows the store; resolves when it has been read. */
@@ -167,12 +164,7 @@ export class ViewTracker {
 
   /** Resolves to true when the store has a document as new as this node's. */
   async verify(): Promise<boolean> {
-    try {
-      await this.mirror.refresh();
-    } catch (error) {
-      if (!(error instanceof StoreError)) throw error;
-      return false;
-    }
+    if (!await this.mirror.tryRefresh()) return false;
     await this.membership.moving;
     return this.membership.stored !== undefined;
   }

@@ -7,7 +7,7 @@ import { CommandParser, type Grammar } from "../../base/resp/commands.ts";
 import { ARRAY, LF } from "../../base/resp/encoder.ts";
 import { writeAll } from "../../base/write_all.ts";
 import { splitArguments } from "../../config/mod.ts";
-import { error, type Reply } from "./replies.ts";
+import { error, type Reply } from "../topology/resp.ts";
 import type { Session } from "./session.ts";
 
 const COMMAND_BYTES_MAX = 4096;

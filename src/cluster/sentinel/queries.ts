@@ -11,7 +11,7 @@ import {
   OK,
   type Reply,
   simple,
-} from "./replies.ts";
+} from "../topology/resp.ts";
 
 /** The node, as one client of its Sentinel port may use it. */
 export interface SentinelNode {

@@ -24,7 +24,7 @@ import {
   type Reply,
   sequence,
   simple,
-} from "./replies.ts";
+} from "../topology/resp.ts";
 
 /** Sentinel has about forty kinds of events. */
 const SUBSCRIPTIONS_MAX = 64;

@@ -7,7 +7,7 @@
 import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
 import { withOwners, withShard } from "./edits.ts";
 import { forget, replicate, replicateNobody } from "./members.ts";
-import type { SlotRange } from "../../base/slot_ranges.ts";
+import { type SlotRange, slotsOf } from "../../base/slot_ranges.ts";
 import type { NodeState } from "./node_state.ts";
 
 /** CLUSTER ADDSLOTS, DELSLOTS and their kin. */
@@ -172,9 +172,7 @@ export function withClaims(
   return requests.map((request) => {
     if (request.kind === "add slots") return { ...request, claimed };
     if (request.kind !== "delete slots") return request;
-    for (const { first, last } of request.ranges) {
-      for (let slot = first; slot <= last; slot++) claimed.add(slot);
-    }
+    for (const slot of slotsOf(request.ranges)) claimed.add(slot);
     return request;
   });
 }

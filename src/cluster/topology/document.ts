@@ -165,8 +165,7 @@ function rangesByGeneration(generations: Uint32Array): Record<string, string> {
     while (last + 1 < SLOT_COUNT && generations[last + 1] === generation) {
       last++;
     }
-    if (!ranges.has(generation)) ranges.set(generation, []);
-    ranges.get(generation)!.push({ first, last });
+    ranges.getOrInsert(generation, []).push({ first, last });
   }
   ranges.delete(0);
   return Object.fromEntries(
@@ -234,7 +233,8 @@ function documentOf(
     const [id, value] of Object.entries(objectOf(content.shards, "shards"))
   ) {
     const shard = objectOf(value, "a shard");
-    const members = arrayOf(shard.nodes, "nodes").map(idOf);
+    if (!Array.isArray(shard.nodes)) throw new Damage("nodes must be an array");
+    const members = shard.nodes.map(idOf);
     if (members.length === 0) throw new Damage(`shard ${id} has no node`);
     for (const node of members) {
       if (nodes.has(node)) throw new Damage(`duplicate node ${node}`);
@@ -297,24 +297,18 @@ function ownersOf(
     [...slotTexts].every(([shard, text]) => known.get(shard) === text);
   if (before !== undefined && isSame) return before;
   const owners: (string | undefined)[] = new Array(SLOT_COUNT).fill(undefined);
-  for (const [shard, text] of slotTexts) own(owners, text, shard);
-  ownersTexts.set(owners, slotTexts);
-  return owners;
-}
-
-function own(
-  owners: (string | undefined)[],
-  text: unknown,
-  shard: string,
-): void {
-  for (const { first, last } of rangesIn(text)) {
-    for (let slot = first; slot <= last; slot++) {
-      if (owners[slot] !== undefined) {
-        throw new Damage(`slot ${slot} has two owners`);
+  for (const [shard, text] of slotTexts) {
+    for (const { first, last } of rangesIn(text)) {
+      for (let slot = first; slot <= last; slot++) {
+        if (owners[slot] !== undefined) {
+          throw new Damage(`slot ${slot} has two owners`);
+        }
+        owners[slot] = shard;
       }
-      owners[slot] = shard;
     }
   }
+  ownersTexts.set(owners, slotTexts);
+  return owners;
 }
 
 function openSlotsOf(value: unknown): ReadonlyMap<number, string> {
@@ -344,9 +338,4 @@ function objectOf(value: unknown, name: string): Content {
     return value as Content;
   }
   throw new Damage(`${name} must be an object`);
-}
-
-function arrayOf(value: unknown, name: string): readonly unknown[] {
-  if (Array.isArray(value)) return value;
-  throw new Damage(`${name} must be an array`);
 }

@@ -8,6 +8,7 @@
 
 import { toBytes } from "../../base/byte_string.ts";
 import { sha1 } from "../../base/sha1.ts";
+import { jsonObject } from "../json_object.ts";
 
 type Step = string | [start: number, count: number];
 
@@ -20,15 +21,10 @@ export interface Delta {
 /** Undefined if the text is of another format, or corrupt. */
 export function parseDelta(text: string): Delta | undefined {
   if (!text.startsWith('{"format":2,')) return undefined;
-  try {
-    const { base, delta } = JSON.parse(text);
-    const isValid = typeof base === "string" && Array.isArray(delta) &&
-      delta.every(isStep);
-    return isValid ? { base, delta } : undefined;
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
+  const { base, delta } = jsonObject(text);
+  const isValid = typeof base === "string" && Array.isArray(delta) &&
+    delta.every(isStep);
+  return isValid ? { base, delta } : undefined;
 }
 
 function isStep(step: unknown): boolean {

@@ -7,7 +7,7 @@ import {
   type Shard,
   shardOf,
 } from "./document.ts";
-import { withOwners } from "./edits.ts";
+import { withOwners, withShard } from "./edits.ts";
 import type { NodeState } from "./node_state.ts";
 
 /** CLUSTER FORGET: the cluster goes on without a node. An error text if that may not be. */
@@ -79,11 +79,7 @@ export function replicate(
   if (target.id === id) return document;
   const left = withoutNode(document, me);
   const shard = left.shards.get(target.id)!;
-  const nodes = [...shard.nodes, me];
-  return {
-    ...left,
-    shards: new Map(left.shards).set(shard.id, { ...shard, nodes }),
-  };
+  return withShard(left, { ...shard, nodes: [...shard.nodes, me] });
 }
 
 /** CLUSTER REPLICATE NO ONE: a replica leaves its shard for a new one without slots. */
@@ -92,9 +88,7 @@ export function replicateNobody(
   { node: me, isMaster, newId }: NodeState,
 ): ClusterDocument {
   if (isMaster(me)) return document;
-  const left = withoutNode(document, me);
-  const shard = newShard(newId(), me);
-  return { ...left, shards: new Map(left.shards).set(shard.id, shard) };
+  return withShard(withoutNode(document, me), newShard(newId(), me));
 }
 
 /**

@@ -3,6 +3,7 @@
  * after a failover or a move of slots, all clients ask at once.
  */
 
+import { toBytes } from "../../base/byte_string.ts";
 import type { Approach } from "./endpoints.ts";
 import {
   type CopyMetrics,
@@ -12,8 +13,13 @@ import {
   shardsReply,
   slotsReply,
 } from "./replies.ts";
-import { encodeReply, type ReplyValue } from "./resp.ts";
-import { infoLines, type InfoMetrics, nodesText } from "./texts.ts";
+import { type Protocol, type Reply, verbatim } from "./resp.ts";
+import {
+  infoLines,
+  type InfoMetrics,
+  type LinkStates,
+  nodesText,
+} from "./texts.ts";
 import type { ClusterView, ShardView } from "./view.ts";
 
 /** Names of the replies, as those of CLUSTER's subcommands. */
@@ -26,16 +32,10 @@ export type ReadyReply =
   | "members";
 
 /** Facts besides the view, which replies may tell a little late. */
-export interface LiveMetrics extends CopyMetrics, InfoMetrics {
+export interface LiveMetrics extends CopyMetrics, InfoMetrics, LinkStates {
   /** The shards with the slots that clients are sent there for, if those differ from the view's. */
   listedShards?(): readonly ShardView[];
   links(): readonly LinkFacts[];
-  /** Whether there is a link to a node; when that changes, so do these replies. */
-  isLinked(node: string): boolean;
-  /** Whether another node was met at its address. */
-  isReplaced(node: string): boolean;
-  /** When another node was last heard, in Unix time; 0 if there is no link to it. */
-  heardMs(node: string): number;
 }
 
 /** Replies are made anew after so long, as they tell of such facts. */
@@ -58,20 +58,16 @@ export class ReadyReplies {
     this.#metrics = metrics;
   }
 
-  /**
-   * A whole reply.
-   * @param protocol 2 or 3
-   * @param nowMs monotonic time
-   */
+  /** A whole reply. `nowMs` is monotonic time. */
   get(
     name: ReadyReply,
     approach: Approach,
-    protocol: number,
+    protocol: Protocol,
     nowMs: number,
   ): Uint8Array {
     // Links come and go, and tools poll INFO for the end of a slot migration.
     if (name === "links" || name === "info") {
-      return encodeReply(this.#make(name, approach), protocol);
+      return toBytes(this.#make(name, approach)(protocol));
     }
     const { endpointType, isTls } = approach;
     const key = `${name} ${endpointType} ${isTls} ${protocol}`;
@@ -79,7 +75,7 @@ export class ReadyReplies {
     if (kept !== undefined && nowMs - kept.madeMs < PASSING_MS) {
       return kept.bytes;
     }
-    const bytes = encodeReply(this.#make(name, approach), protocol);
+    const bytes = toBytes(this.#make(name, approach)(protocol));
     this.#kept.set(key, { bytes, madeMs: nowMs });
     return bytes;
   }
@@ -89,22 +85,22 @@ export class ReadyReplies {
     return infoLines(this.#view, this.#metrics);
   }
 
-  get #listed(): Pick<ClusterView, "shards"> {
-    return { shards: this.#metrics.listedShards?.() ?? this.#view.shards };
-  }
-
-  #make(name: ReadyReply, approach: Approach): ReplyValue {
+  #make(name: ReadyReply, approach: Approach): Reply {
     const view = this.#view;
     const metrics = this.#metrics;
     switch (name) {
       case "slots":
-        return slotsReply(this.#listed, approach, metrics);
+        return slotsReply(
+          metrics.listedShards?.() ?? view.shards,
+          approach,
+          metrics,
+        );
       case "shards":
         return shardsReply(view, approach, metrics);
       case "nodes":
-        return { text: nodesText(view, approach, metrics) };
+        return verbatim(nodesText(view, approach, metrics));
       case "info":
-        return { text: `${this.infoLines().join("\r\n")}\r\n` };
+        return verbatim(`${this.infoLines().join("\r\n")}\r\n`);
       case "members":
         return membersReply(view, approach);
       case "links":

@@ -1,85 +1,81 @@
-/** Replies as values, which are encoded once for all clients that ask. */
+/** Replies that are encoded outside the core, as byte strings: those about a view, and the Sentinel port's. */
 
-import { toBytes } from "../../base/byte_string.ts";
+export type Protocol = 2 | 3;
+
+/** A reply that can be written in either version of RESP. */
+export type Reply = (protocol: Protocol) => string;
+
+/** A string stands for a bulk string, and a number for an integer. */
+type Element = Reply | string | number;
+
+function encode(element: Element, protocol: Protocol): string {
+  if (typeof element === "function") return element(protocol);
+  return typeof element === "number"
+    ? `:${element}\r\n`
+    : `$${element.length}\r\n${element}\r\n`;
+}
+
+/** Several replies to one command. */
+export function sequence(elements: readonly Element[]): Reply {
+  return (protocol) => elements.map((one) => encode(one, protocol)).join("");
+}
+
+function aggregate(
+  header: (protocol: Protocol) => string,
+  elements: readonly Element[],
+): Reply {
+  return (protocol) => `${header(protocol)}\r\n${sequence(elements)(protocol)}`;
+}
+
+export function bulk(text: string): Reply {
+  return sequence([text]);
+}
 
 /** A text that RESP3 marks as one for people. */
-export interface Verbatim {
-  readonly text: string;
+export function verbatim(text: string): Reply {
+  return (protocol) =>
+    protocol === 3
+      ? `=${text.length + 4}\r\ntxt:${text}\r\n`
+      : encode(text, protocol);
 }
 
-/** A value that a reply has many times, and that is encoded once. */
-export interface Repeated {
-  readonly repeated: ReplyValue;
+/** An element that a reply has many times, and that is encoded once. */
+export function repeated(reply: Reply): Reply {
+  const texts = new Map<Protocol, string>();
+  return (protocol) => texts.getOrInsertComputed(protocol, reply);
 }
 
-/** A reply. Strings are byte strings, and become bulk strings. */
-export type ReplyValue =
-  | string
-  | number
-  | null
-  | Verbatim
-  | Repeated
-  | readonly ReplyValue[]
-  | ReadonlyMap<string, ReplyValue>;
-
-/** Bytes of a reply in a protocol version. */
-export function encodeReply(
-  value: ReplyValue,
-  protocol: number,
-): Uint8Array {
-  return toBytes(new Encoder(protocol === 3).textOf(value));
+export function simple(text: string): Reply {
+  return () => `+${text}\r\n`;
 }
 
-class Encoder {
-  readonly #isNew: boolean;
-  readonly #known = new Map<Repeated, string>();
-  #parts: string[] = [];
-
-  /** @param isNew for RESP3 */
-  constructor(isNew: boolean) {
-    this.#isNew = isNew;
-  }
-
-  textOf(value: ReplyValue): string {
-    const outer = this.#parts;
-    this.#parts = [];
-    this.#write(value);
-    const text = this.#parts.join("");
-    this.#parts = outer;
-    return text;
-  }
-
-  #write(value: ReplyValue): void {
-    const parts = this.#parts;
-    const isNew = this.#isNew;
-    if (value === null) parts.push(isNew ? "_\r\n" : "$-1\r\n");
-    else if (typeof value === "number") parts.push(`:${value}\r\n`);
-    else if (typeof value === "string") {
-      parts.push(`$${value.length}\r\n${value}\r\n`);
-    } else if (Array.isArray(value)) {
-      parts.push(`*${value.length}\r\n`);
-      for (const each of value) this.#write(each);
-    } else if (value instanceof Map) {
-      parts.push(isNew ? `%${value.size}\r\n` : `*${value.size * 2}\r\n`);
-      for (const [key, each] of value) {
-        this.#write(key);
-        this.#write(each);
-      }
-    } else if ("repeated" in value) parts.push(this.#textOfRepeated(value));
-    else this.#writeText((value as Verbatim).text);
-  }
-
-  #writeText(text: string): void {
-    if (!this.#isNew) this.#write(text);
-    else this.#parts.push(`=${text.length + 4}\r\ntxt:${text}\r\n`);
-  }
-
-  #textOfRepeated(value: Repeated): string {
-    let text = this.#known.get(value);
-    if (text === undefined) {
-      text = this.textOf(value.repeated);
-      this.#known.set(value, text);
-    }
-    return text;
-  }
+/** The text may repeat a client's bytes, so it is kept to one line. */
+export function error(text: string): Reply {
+  return () => `-${text.replace(/[\r\n]/g, " ")}\r\n`;
 }
+
+export function array(elements: readonly Element[]): Reply {
+  return aggregate(() => `*${elements.length}`, elements);
+}
+
+export function push(elements: readonly Element[]): Reply {
+  const { length } = elements;
+  return aggregate(
+    (protocol) => (protocol === 3 ? ">" : "*") + length,
+    elements,
+  );
+}
+
+export function map(fields: Readonly<Record<string, Element>>): Reply {
+  const elements = Object.entries(fields).flat();
+  const { length } = elements;
+  return aggregate(
+    (protocol) => protocol === 3 ? `%${length / 2}` : `*${length}`,
+    elements,
+  );
+}
+
+export const OK: Reply = simple("OK");
+export const NULL: Reply = (protocol) => protocol === 3 ? "_\r\n" : "$-1\r\n";
+export const NULL_ARRAY: Reply = (protocol) =>
+  protocol === 3 ? "_\r\n" : "*-1\r\n";

@@ -79,8 +79,9 @@ export function route(
   if (owners.includes(undefined)) return { kind: "not served" };
   if (owners.some((other) => other !== owner)) return { kind: "cross slot" };
   const isMine = view.isMaster && owner === view.myShard;
-  const open = openSlots(view, isMine);
-  if (keys.some((key) => open.has(key.slot))) {
+  // Slots on their way from this node, or to it, and the node at the other end.
+  const open = isMine ? view.myShard.migrating : view.myShard.importing;
+  if (view.isMaster && keys.some((key) => open.has(key.slot))) {
     const way = openWay(view, query, isMine, open);
     if (way !== undefined) return way;
   }
@@ -89,17 +90,6 @@ export function route(
   return isMine || isReplicated
     ? { kind: "here", slot }
     : { kind: "moved", slot, node: owner.master };
-}
-
-const NO_SLOTS: ReadonlyMap<number, string> = new Map();
-
-/** Slots on their way from this node, or to it, and the node at the other end. */
-function openSlots(
-  { isMaster, myShard }: ClusterView,
-  isMine: boolean,
-): ReadonlyMap<number, string> {
-  if (!isMaster) return NO_SLOTS;
-  return isMine ? myShard.migrating : myShard.importing;
 }
 
 /** The way of a command with keys in open slots; undefined if those make no difference. */

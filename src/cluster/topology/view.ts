@@ -4,7 +4,7 @@
  * not change; when one of these does, another takes its place.
  */
 
-import { type ClusterDocument, type Shard, shardOf } from "./document.ts";
+import type { ClusterDocument, Shard } from "./document.ts";
 import { commonFormats, formatsText } from "./formats.ts";
 import { type NodeFacts, UNKNOWN_FACTS } from "./node_facts.ts";
 import {
@@ -113,7 +113,11 @@ export class ClusterView {
     this.#owners = owners.map((owner) =>
       owner === undefined ? undefined : byId.get(owner)
     );
-    this.isOk = this.#isOk(needsAllSlots);
+    const isServed = (owner: ShardView | undefined) =>
+      owner !== undefined && owner.master.health !== "failed";
+    this.isOk = needsAllSlots
+      ? this.#owners.every(isServed)
+      : this.#owners.some(isServed);
     const serves = this.isOk && this.isMaster;
     this.served = this.fillBySlot(
       new Uint8Array(SLOT_COUNT),
@@ -161,21 +165,6 @@ export class ClusterView {
       epoch,
     );
   }
-
-  #isOk(needsAllSlots: boolean): boolean {
-    const isServed = (owner: ShardView | undefined) =>
-      owner !== undefined && owner.master.health !== "failed";
-    return needsAllSlots
-      ? this.#owners.every(isServed)
-      : this.#owners.some(isServed);
-  }
-}
-
-/** The view of a node that the document knows; undefined if it does not. */
-export function viewOf(sources: ViewSources): ClusterView | undefined {
-  return shardOf(sources.document, sources.node) === undefined
-    ? undefined
-    : new ClusterView(sources);
 }
 
 function shardView(

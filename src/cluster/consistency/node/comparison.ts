@@ -93,13 +93,8 @@ export class Comparison {
     if (samples.length === 0) return;
     const probes = samples.map(([probe]) => probe);
     const suspects = new Set<Probe>();
-    for (
-      const [id, { digests }] of await this.#ask(
-        [...this.replicas.keys()],
-        probes,
-        [],
-      )
-    ) {
+    const answers = await this.#ask([...this.replicas.keys()], probes, []);
+    for (const [id, { digests }] of answers) {
       for (const [index, [probe, digest]] of samples.entries()) {
         if (digest === null || digests[index] === null) {
           for (const { slot } of bySlot(probe)) this.skippedSlots.add(slot);

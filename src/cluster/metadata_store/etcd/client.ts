@@ -27,6 +27,13 @@ export interface EtcdSettings {
   readonly answerMsMax?: number;
 }
 
+/** A message for one member. */
+interface Request {
+  readonly endpoint: string;
+  readonly path: string;
+  readonly message: EtcdMessage;
+}
+
 const ANSWER_MS_MAX = 3000;
 /**
  * Time without a message after which a stream is opened anew: the way to a member
@@ -112,12 +119,8 @@ export class EtcdClient {
       async (count, signal) => {
         const index = order[count];
         this.#misses[index]++;
-        const answer = await this.#askMember(
-          endpoints[index],
-          path,
-          message,
-          signal,
-        );
+        const request = { endpoint: endpoints[index], path, message };
+        const answer = await this.#askMember(request, signal);
         this.#misses[index] = 0;
         this.#goTo(index);
         return answer;
@@ -133,7 +136,10 @@ export class EtcdClient {
   async askOnce(path: string, message: EtcdMessage): Promise<EtcdMessage> {
     const endpoint = this.#endpoint;
     try {
-      return await this.#askMember(endpoint, path, message, this.#end.signal);
+      return await this.#askMember(
+        { endpoint, path, message },
+        this.#end.signal,
+      );
     } catch (error) {
       const isOther = error instanceof EtcdError && error.kind !== "refused";
       if (isOther) this.#leave(endpoint);
@@ -160,7 +166,8 @@ export class EtcdClient {
     try {
       const response = await this.#loggedIn(
         endpoint,
-        (token) => this.#post(endpoint, path, message, token, silence.signal),
+        (token) =>
+          this.#post({ endpoint, path, message }, token, silence.signal),
       );
       for await (const answer of messagesOf(response)) {
         isHeard = true;
@@ -204,13 +211,9 @@ export class EtcdClient {
     const { user } = this.#settings;
     if (user === undefined) return "";
     try {
-      const answer = await this.#request(
-        endpoint,
-        "/v3/auth/authenticate",
-        { name: user.name, password: user.password },
-        "",
-        this.#end.signal,
-      );
+      const message = { name: user.name, password: user.password };
+      const request = { endpoint, path: "/v3/auth/authenticate", message };
+      const answer = await this.#request(request, "", this.#end.signal);
       return String(answer.token);
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
@@ -222,34 +225,22 @@ export class EtcdClient {
     }
   }
 
-  #askMember(
-    endpoint: string,
-    path: string,
-    message: EtcdMessage,
-    signal: AbortSignal,
-  ): Promise<EtcdMessage> {
+  #askMember(request: Request, signal: AbortSignal): Promise<EtcdMessage> {
     return this.#loggedIn(
-      endpoint,
-      (token) => this.#request(endpoint, path, message, token, signal),
+      request.endpoint,
+      (token) => this.#request(request, token, signal),
     );
   }
 
   async #request(
-    endpoint: string,
-    path: string,
-    message: EtcdMessage,
+    request: Request,
     token: string,
     signal: AbortSignal,
   ): Promise<EtcdMessage> {
+    const { endpoint } = request;
     const alarm = new Alarm(this.#answerMsMax, [signal, this.#end.signal]);
     try {
-      const response = await this.#post(
-        endpoint,
-        path,
-        message,
-        token,
-        alarm.signal,
-      );
+      const response = await this.#post(request, token, alarm.signal);
       let first: EtcdMessage | undefined = undefined;
       // To its end, so that the connection can be used again.
       for await (const answer of messagesOf(response)) first ??= answer;
@@ -266,9 +257,7 @@ export class EtcdClient {
 
   /** Resolves when there is an answer that is no error. */
   async #post(
-    endpoint: string,
-    path: string,
-    message: EtcdMessage,
+    { endpoint, path, message }: Request,
     token: string,
     signal: AbortSignal,
   ): Promise<HttpResponse> {

@@ -3,7 +3,7 @@
 import type { HttpClient } from "../../../base/interfaces.ts";
 import { EtcdClient, type EtcdMessage, type EtcdSettings } from "./client.ts";
 import { EtcdError, OVER_QUOTA } from "./error.ts";
-import { EtcdHistory } from "./history.ts";
+import { etcdHistory } from "./history.ts";
 import { encode, EtcdKeys, numberOf } from "./keys.ts";
 import { EtcdWatch } from "./watch.ts";
 import { KeptLeases } from "../kept_lease.ts";
@@ -16,6 +16,7 @@ import {
   type Reading,
   type Store,
   StoreError,
+  type StoreHistory,
   type Transaction,
   type Watch,
   type Watcher,
@@ -26,7 +27,7 @@ const QUOTA_ADVICE =
 
 /** The cluster store on etcd's transactions, watches and leases. */
 export class EtcdStore implements Store {
-  readonly history: EtcdHistory;
+  readonly history: StoreHistory;
   readonly #client: EtcdClient;
   readonly #keys: EtcdKeys;
   readonly #watches = new Set<Watch>();
@@ -44,7 +45,7 @@ export class EtcdStore implements Store {
   constructor(http: HttpClient, settings: EtcdSettings, prefix: string) {
     this.#client = new EtcdClient(http, settings);
     this.#keys = new EtcdKeys(`${prefix}/`);
-    this.history = new EtcdHistory(this.#ask.bind(this), this.#keys);
+    this.history = etcdHistory(this.#ask.bind(this), this.#keys);
   }
 
   async read(prefix: string): Promise<Reading> {

@@ -6,22 +6,13 @@ import { StoreError, type StoreHistory } from "../store.ts";
 
 const ALL_KEYS = { key: encode("\0"), range_end: encode("\0") };
 
-/** Reads the revision of an etcd, and compacts its history. */
-export class EtcdHistory implements StoreHistory {
-  readonly #ask: (path: string, message: EtcdMessage) => Promise<EtcdMessage>;
-  readonly #keys: EtcdKeys;
-
-  /** @param ask rejects with {@linkcode StoreError} */
-  constructor(
-    ask: (path: string, message: EtcdMessage) => Promise<EtcdMessage>,
-    keys: EtcdKeys,
-  ) {
-    this.#ask = ask;
-    this.#keys = keys;
-  }
-
-  async isShared(): Promise<boolean> {
-    const own = this.#keys.under("");
+/** Finds out whether an etcd is shared, and compacts its history. `ask` rejects with {@linkcode StoreError}. */
+export function etcdHistory(
+  ask: (path: string, message: EtcdMessage) => Promise<EtcdMessage>,
+  keys: EtcdKeys,
+): StoreHistory {
+  async function isShared(): Promise<boolean> {
+    const own = keys.under("");
     const outside = [
       { ...ALL_KEYS, range_end: own.key },
       { ...ALL_KEYS, key: own.range_end },
@@ -29,7 +20,7 @@ export class EtcdHistory implements StoreHistory {
     try {
       for (const range of outside) {
         const request = { ...range, count_only: true };
-        const { count } = await this.#ask("/v3/kv/range", request);
+        const { count } = await ask("/v3/kv/range", request);
         if (numberOf(count) > 0) return true;
       }
       return false;
@@ -40,13 +31,15 @@ export class EtcdHistory implements StoreHistory {
     }
   }
 
-  async compact(revision: number): Promise<void> {
+  async function compact(revision: number): Promise<void> {
     try {
-      await this.#ask("/v3/kv/compaction", { revision: String(revision) });
+      await ask("/v3/kv/compaction", { revision: String(revision) });
     } catch (error) {
       if (!says(error, /has been compacted/)) throw error;
     }
   }
+
+  return { isShared, compact };
 }
 
 function says(error: unknown, pattern: RegExp): boolean {

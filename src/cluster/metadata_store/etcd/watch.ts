@@ -1,5 +1,6 @@
 /** A watch on keys in etcd, which is opened anew wherever it broke off. */
 
+import { Backoff } from "../../../base/backoff.ts";
 import type { EtcdClient, EtcdMessage } from "./client.ts";
 import { AnswerTooLongError, EtcdError } from "./error.ts";
 import { type EtcdKeys, numberOf } from "./keys.ts";
@@ -19,7 +20,7 @@ export class EtcdWatch implements Watch {
   readonly #end = new AbortController();
   /** All changes up to this revision have been told. */
   #after: number;
-  #retryMs = RETRY_MS_MIN;
+  readonly #retries = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX, RETRY_MS_MIN);
   /** The stream has ended, and etcd has not answered since. */
   #isInterrupted = false;
 
@@ -49,23 +50,26 @@ export class EtcdWatch implements Watch {
     this.#onClosed();
   }
 
+  /** Some changes cannot be had: the watcher has to read anew. */
+  #giveUp(): void {
+    if (this.#isClosed) return;
+    this.close();
+    this.#watcher.onForgotten();
+  }
+
   async #run(): Promise<void> {
     while (!this.#isClosed) {
       try {
         await this.#follow();
       } catch (error) {
-        if (error instanceof AnswerTooLongError && !this.#isClosed) {
-          // etcd sends up to 1,000 missed revisions as one message.
-          this.close();
-          this.#watcher.onForgotten();
-        }
+        // etcd sends up to 1,000 missed revisions as one message.
+        if (error instanceof AnswerTooLongError) this.#giveUp();
         if (!(error instanceof EtcdError)) throw error;
       }
       if (this.#isClosed) return;
       if (!this.#isInterrupted) this.#watcher.onInterrupted?.();
       this.#isInterrupted = true;
-      await pause(this.#retryMs, this.#end.signal);
-      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+      await pause(this.#retries.fail(), this.#end.signal);
     }
   }
 
@@ -84,20 +88,15 @@ export class EtcdWatch implements Watch {
     for await (const message of messages) {
       if (this.#isClosed) return;
       if (message.canceled === true) {
-        if (message.compact_revision === undefined) return;
-        this.close();
-        this.#watcher.onForgotten();
+        if (message.compact_revision !== undefined) this.#giveUp();
         return;
       }
       if (message.created === true && await this.#hasGoneBack(message)) {
-        if (this.#isClosed) return;
-        this.close();
-        this.#watcher.onForgotten();
-        return;
+        return this.#giveUp();
       }
       if (this.#isInterrupted) this.#watcher.onInterrupted?.();
       this.#isInterrupted = false;
-      this.#retryMs = RETRY_MS_MIN;
+      this.#retries.reset();
       this.#tell(message);
     }
   }
@@ -118,9 +117,8 @@ export class EtcdWatch implements Watch {
     for (const event of (message.events ?? []) as EtcdMessage[]) {
       const { key, value, revision } = this.#keys.entryOf(event.kv);
       if (revision <= this.#after) continue;
-      const changes = byRevision.get(revision) ?? [];
+      const changes = byRevision.getOrInsert(revision, []);
       changes.push({ key, value: event.type === "DELETE" ? null : value });
-      byRevision.set(revision, changes);
     }
     for (const [revision, changes] of byRevision) {
       if (this.#isClosed) return;

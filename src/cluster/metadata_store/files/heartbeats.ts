@@ -7,6 +7,7 @@
 import { FileError } from "../../../base/file_error.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import type { LeaseTerms } from "../table.ts";
+import { tryRemove } from "./log_folder.ts";
 
 const FOLDER = "alive";
 /** Lengths that a file takes one after another. */
@@ -81,13 +82,6 @@ export class Heartbeats {
 
   /** Removes what signs there are of some leases. */
   remove(ids: readonly string[]): void {
-    for (const id of ids) {
-      try {
-        this.#files.remove(this.#pathOf(id));
-      } catch (error) {
-        // It is in nobody's way.
-        if (!(error instanceof FileError)) throw error;
-      }
-    }
+    for (const id of ids) tryRemove(this.#files, this.#pathOf(id));
   }
 }

@@ -151,7 +151,7 @@ export class LogFolder {
       const isLate = isFileError(error, "EEXIST") ||
         isFileError(error, "ENOENT");
       if (!isLate) {
-        this.#remove(draft);
+        tryRemove(files, draft);
         throw error;
       }
     }
@@ -159,17 +159,8 @@ export class LogFolder {
     for (const name of files.readDirectory(this.#path)) {
       const isOld = numberOf(name) > 0 && numberOf(name) < number - 1;
       if (isOld || name.startsWith(DRAFT)) {
-        this.#remove(`${this.#path}/${name}`);
+        tryRemove(files, `${this.#path}/${name}`);
       }
-    }
-  }
-
-  #remove(path: string): void {
-    try {
-      this.#parts.files.remove(path);
-    } catch (error) {
-      // Another process did it, or the next one will.
-      if (!(error instanceof FileError)) throw error;
     }
   }
 }
@@ -194,6 +185,15 @@ export function makeFolder(
     throw new StoreError(
       "it must be owned by this user and inaccessible to other users",
     );
+  }
+}
+
+/** Removes a file that is in nobody's way: another process may have done it, or the next one will. */
+export function tryRemove(files: Files, path: string): void {
+  try {
+    files.remove(path);
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
   }
 }
 

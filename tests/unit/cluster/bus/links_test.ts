@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { fromBytes, toBytes } from "../../../../src/base/byte_string.ts";
 import { HANDSHAKE_MS_MIN } from "../../../../src/cluster/bus/links.ts";
-import { Channel } from "../../../../src/cluster/bus/channel.ts";
+import { Channel } from "./_channel.ts";
 import { simulate, type World } from "../../../_support/simulation/mod.ts";
 import { BUS_PORT, Node, TIMEOUT_MS } from "./_nodes.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { OK } from "../../../../src/cluster/sentinel/replies.ts";
+import { OK } from "../../../../src/cluster/topology/resp.ts";
 import { Session } from "../../../../src/cluster/sentinel/session.ts";
 
 function newSession() {

@@ -11,11 +11,7 @@ import {
   type SlottedKey,
 } from "../../../../src/cluster/topology/route.ts";
 import { SLOT_COUNT } from "../../../../src/base/slot_ranges.ts";
-import {
-  type ClusterView,
-  viewOf,
-  type ViewSources,
-} from "../../../../src/cluster/topology/view.ts";
+import type { ClusterView } from "../../../../src/cluster/topology/view.ts";
 import {
   changed,
   clusterOf,
@@ -32,7 +28,7 @@ function textOf(
   view: ClusterView,
   name: Parameters<ReadyReplies["get"]>[0],
   approach = PLAIN,
-  protocol = 2,
+  protocol: 2 | 3 = 2,
 ): string {
   const replies = new ReadyReplies(view, {
     offsetOf: () => 7,
@@ -142,16 +138,7 @@ Deno.test("the leader in a shard's record is its master, and elections raise its
   assert.equal(view.myShard.master.id, nodeId(2));
   assert.equal(view.myShard.epoch, 2);
   assert.match(textOf(view, "nodes"), new RegExp(`slave ${nodeId(2)} `));
-  const others = { ...viewOfFirstSources, document: two, node: nodeId(3) };
-  assert.equal(viewOf(others), undefined);
 });
-
-const viewOfFirstSources: Omit<ViewSources, "document" | "node"> = {
-  leaders: new Map(),
-  facts: new Map(),
-  livenessOf: () => ({ health: "online", sinceMs: 0 }),
-  needsAllSlots: true,
-};
 
 /** The answer for keys in the given slots; those in `here` are known to the node. */
 function ask(

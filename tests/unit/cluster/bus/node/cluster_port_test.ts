@@ -2,7 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { toBytes } from "../../../../../src/base/byte_string.ts";
-import { Channel } from "../../../../../src/cluster/bus/channel.ts";
+import { Channel } from "../_channel.ts";
 import { Config } from "../../../../../src/config/mod.ts";
 import { collectingLog } from "../../../../_support/log.ts";
 import { SystemClock } from "../../../../../src/platform/clock.ts";

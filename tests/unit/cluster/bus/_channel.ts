@@ -1,9 +1,9 @@
 /** Small messages of one type between nodes, as JSON. */
 
-import { decodeText, fromText } from "../../base/byte_string.ts";
-import { FrameError } from "./frame_reader.ts";
-import type { Identity } from "./handshake.ts";
-import type { Links } from "./links.ts";
+import { decodeText, fromText } from "../../../../src/base/byte_string.ts";
+import { FrameError } from "../../../../src/cluster/bus/frame_reader.ts";
+import type { Identity } from "../../../../src/cluster/bus/handshake.ts";
+import type { Links } from "../../../../src/cluster/bus/links.ts";
 
 /**
  * A message arrives as it was sent, but for what JSON does not have: a property that
