@@ -276,7 +276,7 @@ export {
 export { databaseBlessedUsage } from "./commands/blessed_usage";
 export { blessedRead, blessedWrite } from "./rdb/blessed";
 export { blessedReply } from "./commands/blessed";
-export { dirtyAdd, dirtyCount, entryChanged } from "./keyspace/touched";
+export { dirtyAdd, dirtyCount, entryChanged, touched } from "./keyspace/touched";
 export {
   changeLogEvent, changeLogHasLostKeys, changeLogIsPending, changeLogListen,
   changeLogNext, changeLogRelease, observedAppend, observedIsTentative,

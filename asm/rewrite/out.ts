@@ -7,7 +7,7 @@
  * value may be written in the midst of anybody's work.
  */
 import { F64_TEXT_BYTES_MAX, writeF64 } from "../base/float_print";
-import { writeI64 } from "../base/number";
+import { writeI64, writeU64 } from "../base/number";
 import { entryKey, entryKeyLength } from "../keyspace/entry";
 import { putRaw } from "../rdb/out";
 
@@ -78,14 +78,6 @@ export function bulkId(ms: u64, seq: u64): void {
   store<u8>(text + length, 0x2d);
   length++;
   bulk(text, length + writeU64(text + length, seq));
-}
-
-/** Digits of an unsigned number; their count. */
-function writeU64(at: u32, value: u64): u32 {
-  if (value <= <u64>i64.MAX_VALUE) return writeI64(at, <i64>value);
-  const length = writeI64(at, <i64>(value / 10));
-  store<u8>(at + length, <u8>(48 + value % 10));
-  return length + 1;
 }
 
 /** An element of a listpack. */

@@ -76,11 +76,7 @@ export function lpCount(lp: u32): u32 {
   const count = <u32>load<u16>(lp, 4);
   if (count != COUNT_UNKNOWN) return count;
   let counted: u32 = 0;
-  let p = lp + LP_HEADER_BYTES;
-  while (load<u8>(p) != LP_END) {
-    counted++;
-    p += elementBytes(p);
-  }
+  for (let p = lp + LP_HEADER_BYTES; load<u8>(p) != LP_END; p += elementBytes(p)) counted++;
   if (counted < COUNT_UNKNOWN && !undoOpen) store<u16>(lp, <u16>counted, 4);
   return counted;
 }
@@ -399,11 +395,6 @@ export function lpPrepare(ptr: u32, length: u32): u32 {
     : prepare(encodeHead(length), ptr, length);
 }
 
-/** Bytes an element of this text would take. */
-export function lpEncodedBytes(ptr: u32, length: u32): u32 {
-  return lpPrepare(ptr, length);
-}
-
 function prepareInt(value: i64): u32 {
   return prepare(encodeInt(value), 0, 0);
 }
@@ -417,7 +408,7 @@ export function lpPut(at: u32): void {
   writeBack(at + encoded, encoded);
 }
 
-/** Writes a listpack's header; its elements are few enough to be counted there. */
+/** Writes a listpack's header; `count` is at most 65535. */
 // @ts-ignore: decorator
 @inline
 export function lpPutHeader(lp: u32, bytes: u32, count: u32): void {
@@ -429,8 +420,7 @@ export function lpPutHeader(lp: u32, bytes: u32, count: u32): void {
 export function lpNew(): u32 {
   const lp = undoAlloc(LP_HEADER_BYTES + 1);
   if (lp == 0) return 0;
-  store<u32>(lp, LP_HEADER_BYTES + 1);
-  store<u16>(lp, 0, 4);
+  lpPutHeader(lp, LP_HEADER_BYTES + 1, 0);
   store<u8>(lp, LP_END, LP_HEADER_BYTES);
   return lp;
 }
@@ -509,58 +499,37 @@ function write(
   return after;
 }
 
-function writeText(
-  lp: u32,
-  offset: u32,
-  removed: u32,
-  ptr: u32,
-  length: u32,
-  change: i32,
-): u32 {
-  return write(lp, offset, removed, lpPrepare(ptr, length), change);
-}
-
-function writeInt(
-  lp: u32,
-  offset: u32,
-  removed: u32,
-  value: i64,
-  change: i32,
-): u32 {
-  return write(lp, offset, removed, prepareInt(value), change);
-}
-
 /**
  * Inserts text in front of an element. The text must not lie in the listpack.
  * Returns the listpack, or 0 when out of memory, nothing changed; so do all
  * below.
  */
 export function lpInsertBefore(lp: u32, p: u32, ptr: u32, length: u32): u32 {
-  return writeText(lp, p - lp, 0, ptr, length, 1);
+  return write(lp, p - lp, 0, lpPrepare(ptr, length), 1);
 }
 
 export function lpInsertAfter(lp: u32, p: u32, ptr: u32, length: u32): u32 {
-  return writeText(lp, p + elementBytes(p) - lp, 0, ptr, length, 1);
+  return write(lp, p + elementBytes(p) - lp, 0, lpPrepare(ptr, length), 1);
 }
 
 export function lpAppend(lp: u32, ptr: u32, length: u32): u32 {
-  return writeText(lp, lpBytes(lp) - 1, 0, ptr, length, 1);
+  return write(lp, lpBytes(lp) - 1, 0, lpPrepare(ptr, length), 1);
 }
 
 export function lpPrepend(lp: u32, ptr: u32, length: u32): u32 {
-  return writeText(lp, LP_HEADER_BYTES, 0, ptr, length, 1);
+  return write(lp, LP_HEADER_BYTES, 0, lpPrepare(ptr, length), 1);
 }
 
 export function lpReplace(lp: u32, p: u32, ptr: u32, length: u32): u32 {
-  return writeText(lp, p - lp, elementBytes(p), ptr, length, 0);
+  return write(lp, p - lp, elementBytes(p), lpPrepare(ptr, length), 0);
 }
 
 export function lpAppendInt(lp: u32, value: i64): u32 {
-  return writeInt(lp, lpBytes(lp) - 1, 0, value, 1);
+  return write(lp, lpBytes(lp) - 1, 0, prepareInt(value), 1);
 }
 
 export function lpReplaceInt(lp: u32, p: u32, value: i64): u32 {
-  return writeInt(lp, p - lp, elementBytes(p), value, 0);
+  return write(lp, p - lp, elementBytes(p), prepareInt(value), 0);
 }
 
 export function lpDelete(lp: u32, p: u32): u32 {

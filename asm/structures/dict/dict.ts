@@ -28,6 +28,7 @@
  * buckets are first written when their source is moved: starting to resize
  * touches no memory, however large the table.
  * */
+import { allocZeroed } from "../../base/blocks";
 import { alloc, allocTable, free, reserveOpen } from "../../base/memory";
 import { siphash } from "../../base/siphash";
 import { bytesEqual, keepLoads } from "../../base/bytes";
@@ -60,9 +61,8 @@ export let foundBucket: u32 = 0;
 export let foundSlot: u32 = 0;
 
 export function dictNew(kind: u32): u32 {
-  const dict = alloc(DICT_BYTES);
+  const dict = allocZeroed(DICT_BYTES);
   if (dict == 0) return 0;
-  memory.fill(dict, 0, DICT_BYTES);
   store<u32>(dict, kind, 28);
   return dict;
 }

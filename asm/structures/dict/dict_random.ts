@@ -1,4 +1,5 @@
 /** Drawing elements of a dict at random. */
+import { allocZeroed } from "../../base/blocks";
 import {
   bits,
   bucketOf,
@@ -95,4 +96,30 @@ export function dictRandom(dict: u32): u32 {
     const total = chainCount(bucket);
     if (total != 0) return chainAt(bucket, random32() % total);
   }
+}
+
+/**
+ * A block, for the caller to free, that begins with `count` different random elements, u32 each;
+ * 0 when out of memory. The dict should have several times as many.
+ */
+export function dictDrawDistinct(dict: u32, count: u32): u32 {
+  let places: u32 = 4;
+  while (places < count << 1) places <<= 1;
+  const drawn = allocZeroed(count + places << 2);
+  if (drawn == 0) return 0;
+  const seen = drawn + (count << 2);
+  for (let out = drawn; out < seen;) {
+    const element = dictRandom(dict);
+    let place = element * 0x9e3779b1 >> clz(places) + 1;
+    let other = load<u32>(seen + (place << 2));
+    while (other != 0 && other != element) {
+      place = place + 1 & places - 1;
+      other = load<u32>(seen + (place << 2));
+    }
+    if (other != 0) continue;
+    store<u32>(seen + (place << 2), element);
+    store<u32>(out, element);
+    out += 4;
+  }
+  return drawn;
 }

@@ -9,7 +9,8 @@
  * Every change of a table goes through the undo log:
  * `undoReserve(TABLE_RECORDS)` must have succeeded.
  */
-import { alloc, blockBytes, free, usableSize } from "../../base/memory";
+import { allocZeroed } from "../../base/blocks";
+import { blockBytes, free, usableSize } from "../../base/memory";
 import { siphash } from "../../base/siphash";
 import {
   childOf,
@@ -72,9 +73,8 @@ export const PUT_OUT_OF_MEMORY: i32 = -1;
 
 /** An empty table, not recorded in the undo log; 0 when out of memory. */
 export function tableNew(): u32 {
-  const table = alloc(TABLE_BYTES);
+  const table = allocZeroed(TABLE_BYTES);
   if (table == 0) return 0;
-  memory.fill(table, 0, TABLE_BYTES);
   const dict = dictNew(KIND_FIELD);
   if (dict == 0) {
     free(table);

@@ -1,4 +1,5 @@
 /** The memory of a graph: chunks of nodes, of which the first grows, and a mark for each node. */
+import { allocCopy } from "../../base/blocks";
 import { alloc, free, usableSize } from "../../base/memory";
 import { put32, undoAlloc, undoBytes, undoFree, undoReserve } from "../../keyspace/undo";
 import {
@@ -250,9 +251,8 @@ export function graphCopy(from: Graph, to: Graph): bool {
     node.item = 0;
     if (node.level == 0) continue;
     const bytes = node.level * layerBytes(to);
-    const layers = alloc(bytes);
+    const layers = allocCopy(node.layers, bytes);
     if (layers == 0) return false;
-    memory.copy(layers, node.layers, bytes);
     node.layers = layers;
   }
   return true;

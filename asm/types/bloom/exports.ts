@@ -1,10 +1,9 @@
 /**
  * The primitives of the `BF.*` commands. Those that can fail return BLOOM_*. `sizeMax`
- * is the size in bytes that the filter may reach. A write ends with `bloomTouch`.
+ * is the size in bytes that the filter may reach. A write ends with `touched`.
  */
 import { entryIsPaged } from "../../keyspace/entry";
 import { entryToPagesNow } from "../../keyspace/paging";
-import { touched } from "../../keyspace/touched";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { flatPagesFor, flatWrite } from "../../paged/flat";
 import { pagingBytes } from "../../paged/value";
@@ -90,11 +89,6 @@ export function bloomAdd(entry: u32, argument: u32, sizeMax: f64): i32 {
     entryToPagesNow(entry);
   }
   return filterAdd(filterOf(entry), argPtr(argument), argLength(argument), sizeMax);
-}
-
-/** Reports a write to a filter; `changes` is what it adds to the count of changes. */
-export function bloomTouch(db: u32, entry: u32, changes: u32): void {
-  touched(db, entry, changes);
 }
 
 /** Whether the item at an argument may have been added. */

@@ -1,5 +1,4 @@
-/** The primitives of the `CMS.*` commands. A write ends with `countMinTouch`. */
-import { touched } from "../../keyspace/touched";
+/** The primitives of the `CMS.*` commands. A write ends with `touched`. */
 import { undoReserve } from "../../keyspace/undo";
 import { flatPagesFor } from "../../paged/flat";
 import { argLength, argPtr } from "../../resp/frame";
@@ -39,11 +38,6 @@ export function countMinQuery(entry: u32, argument: u32): i64 {
 /** Sets a sketch to the sum of an array of terms (merge.ts). Returns COUNT_MIN_*. */
 export function countMinMerge(entry: u32, terms: u32, termCount: u32): i32 {
   return sketchMerge(sketchOf(entry), terms, termCount);
-}
-
-/** Reports a write to a sketch; `changes` is what it adds to the count of changes. */
-export function countMinTouch(db: u32, entry: u32, changes: u32): void {
-  touched(db, entry, changes);
 }
 
 export function countMinWidth(entry: u32): u32 {

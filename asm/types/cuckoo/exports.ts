@@ -1,10 +1,9 @@
 /**
  * The primitives of the `CF.*` commands. Those that can fail return CUCKOO_*. `sizeMax`
- * is the size in bytes that the filter may reach. A write ends with `cuckooTouch`.
+ * is the size in bytes that the filter may reach. A write ends with `touched`.
  */
 import { entryIsPaged } from "../../keyspace/entry";
 import { entryToPagesNow } from "../../keyspace/paging";
-import { touched } from "../../keyspace/touched";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { flatBytesMax, flatPagesFor, flatWrite } from "../../paged/flat";
 import { pagingBytes } from "../../paged/value";
@@ -108,11 +107,6 @@ export function cuckooDelete(entry: u32, argument: u32): i32 {
 /** Compacts all sub-filters. After CUCKOO_NO_MEMORY, the caller rolls back. */
 export function cuckooCompact(entry: u32): i32 {
   return filterCompact(filterOf(entry), true);
-}
-
-/** Reports a write to a filter; `changes` is what it adds to the count of changes. */
-export function cuckooTouch(db: u32, entry: u32, changes: u32): void {
-  touched(db, entry, changes);
 }
 
 /** Whether the item at an argument may be in the filter. */

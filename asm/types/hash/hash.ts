@@ -33,9 +33,10 @@ import {
   undoSuspend,
 } from "../../keyspace/undo";
 import { undoRollback } from "../../keyspace/undo_apply";
-import { lpBytes, lpCount, lpFree, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
+import { lpBytes, lpCount, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "../../structures/dict/field";
 import { conversionDisturb } from "../../tier/state";
+import { valueFree } from "../value";
 import { hashEntriesMax, hashValueBytesMax, isLargeEncoding, isTable } from "./limits";
 import {
   EXPIRY_STEP,
@@ -57,7 +58,6 @@ import {
   TABLE_RECORDS,
   tableExpireFound,
   tableFind,
-  tableFree,
   tableLength,
   tableNew,
   tablePersistFound,
@@ -166,14 +166,8 @@ function create(db: u32, key: u32, keyLength: u32, isLarge: bool): u32 {
   if (value == 0) return 0;
   const encoding = isLarge ? ENCODING_HASHTABLE : ENCODING_LISTPACK;
   const entry = collectionNew(db, key, keyLength, TYPE_HASH, encoding, value);
-  if (entry != 0) return entry;
-  if (isLarge) tableFree(value);
-  else {
-    const open = undoSuspend();
-    lpFree(value);
-    undoResume(open);
-  }
-  return 0;
+  if (entry == 0) valueFree(TYPE_HASH, encoding, value);
+  return entry;
 }
 
 /** The hash becomes a table; false when out of memory, nothing changed. */
@@ -281,11 +275,6 @@ function put(
   return result;
 }
 
-/** A hash that `hashEnsure` created is taken away again. */
-function abandon(db: u32, entry: u32, old: u32): void {
-  if (old == 0) dropEntry(db, entry);
-}
-
 /**
  * The hash itself, or a new one where there is none (`entry` 0), with room for so
  * many fields more, the first of which is like this; 0 when out of memory. As in
@@ -310,32 +299,6 @@ export function hashEnsure(
   return create(db, key, keyLength, isLarge);
 }
 
-/** As `hashPut` after `hashEnsure`, of which `old` tells whether it created the hash. */
-export function hashPutOrAbandon(
-  db: u32,
-  entry: u32,
-  old: u32,
-  name: u32,
-  nameLength: u32,
-  value: u32,
-  length: u32,
-  keepExpiry: bool,
-  isNew: bool = false,
-): i32 {
-  const result = hashPut(
-    db,
-    entry,
-    name,
-    nameLength,
-    value,
-    length,
-    keepExpiry,
-    isNew,
-  );
-  if (result == PUT_OUT_OF_MEMORY) abandon(db, entry, old);
-  return result;
-}
-
 /**
  * The field of the hash at a key holds the value: PUT_CREATED, PUT_UPDATED, or
  * PUT_OUT_OF_MEMORY, nothing changed. `entry` is the hash, 0 if there is none.
@@ -353,17 +316,9 @@ export function hashSet(
 ): i32 {
   const entry = hashEnsure(db, key, keyLength, old, nameLength, length, 1);
   if (entry == 0) return PUT_OUT_OF_MEMORY;
-  const result = hashPutOrAbandon(
-    db,
-    entry,
-    old,
-    name,
-    nameLength,
-    value,
-    length,
-    keepExpiry,
-  );
+  const result = hashPut(db, entry, name, nameLength, value, length, keepExpiry);
   if (result != PUT_OUT_OF_MEMORY) touched(db, entry, 1);
+  else if (old == 0) dropEntry(db, entry);
   return result;
 }
 
@@ -530,14 +485,6 @@ export function hashExpireField(
   return EXPIRE_DONE;
 }
 
-function dropFoundExpiry(entry: u32): bool {
-  const value = valuePtr(entry);
-  if (isTable(entryEncoding(entry))) {
-    return tablePersistFound(value, found);
-  }
-  return setFoundExpiry(entry, 0);
-}
-
 function setFoundExpiry(entry: u32, whenMs: i64): bool {
   const value = valuePtr(entry);
   if (isTable(entryEncoding(entry))) {
@@ -567,7 +514,8 @@ export function hashPersistField(
   if (!undoReserve(RECORDS)) return EXPIRE_OUT_OF_MEMORY;
   const mark = markHere(entry);
   noteExpiry(db, entry, foundWhen);
-  if (!dropFoundExpiry(entry)) {
+  const isDone = isTable(entryEncoding(entry)) ? tablePersistFound(valuePtr(entry), found) : setFoundExpiry(entry, 0);
+  if (!isDone) {
     takeBack(mark);
     return EXPIRE_OUT_OF_MEMORY;
   }

@@ -1,4 +1,6 @@
 /** The operations of hashes (types/table.ts). */
+import { allocCopy } from "../../base/blocks";
+import { free, usableSize } from "../../base/memory";
 import {
   ENCODING_HASHTABLE,
   ENCODING_PAGED,
@@ -6,6 +8,7 @@ import {
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
+import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
 import { VALKEY_HASH } from "../../rdb/dialect";
 import {
   RDB_HASH,
@@ -23,13 +26,14 @@ import {
   RDB_HASH_ZIPMAP,
 } from "../../rdb/layout";
 import { goOnUnlessZero, partAndPlace } from "../../rewrite/progress";
-import { tableDict } from "../../structures/field_table/table";
+import { tableCopy, tableDict, tableFreeSome, tableLength, tableUsage } from "../../structures/field_table/table";
+import { lpBytes, lpCount } from "../../structures/listpack";
 import { loaded, registerRdbType, registerType } from "../table";
 import { hashCheck } from "./check";
 import { hashDefrag } from "./defrag";
 import { hashDigest, hashDigestField, hashScanNames } from "./digest";
+import { hashCount, stepOf } from "./hash";
 import { addHashKernels } from "./lane";
-import { hashCopy, hashFreeSome, hashLength, hashUsage } from "./mod";
 import { decodeHash, hashEncoding } from "./rdb_decode";
 import {
   encodeListpack,
@@ -42,26 +46,34 @@ import { encodeDict, encodeDictFrom } from "./rdb_table";
 import { writeHash } from "./rewrite";
 import { TYPE_HASH } from "./tag";
 import { pagedOperations } from "../../paged/operations";
-import { pagedFieldsNew, pagedFieldsProbe } from "./paged";
+import { pagedCount, pagedFieldsNew, pagedFieldsProbe } from "./paged";
 import { hashBulkLoad, hashWeight, loadBegin } from "./paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "./paged_save";
 
 @unmanaged
 export class HashOperations {
   length(encoding: u32, value: u32): u32 {
-    return hashLength(encoding, value);
+    if (encoding == ENCODING_HASHTABLE) return tableLength(value);
+    return encoding == ENCODING_PAGED ? pagedCount(value) : lpCount(value) / stepOf(encoding);
   }
 
   memory(encoding: u32, value: u32): f64 {
-    return hashUsage(encoding, value);
+    if (encoding == ENCODING_HASHTABLE) return tableUsage(value);
+    if (encoding == ENCODING_PAGED) return pagedUsage(value);
+    return <f64>usableSize(value);
   }
 
   copy(encoding: u32, value: u32): u32 {
-    return hashCopy(encoding, value);
+    if (encoding == ENCODING_HASHTABLE) return tableCopy(value);
+    if (encoding == ENCODING_PAGED) return pagedCopy(value);
+    return allocCopy(value, lpBytes(value));
   }
 
   freeSome(encoding: u32, value: u32, limit: u32): bool {
-    return hashFreeSome(encoding, value, limit);
+    if (encoding == ENCODING_HASHTABLE) return tableFreeSome(value, limit);
+    if (encoding == ENCODING_PAGED) return pagedFreeSome(value, limit);
+    free(value);
+    return false;
   }
 
   rdbType(entry: u32): u32 {
@@ -110,7 +122,7 @@ function savePiece(entry: u32, rdbType: u32): bool {
 export function registerHash(): void {
   const type = registerType<HashOperations>(TYPE_HASH);
   type.scanNames = hashScanNames;
-  type.countNames = (entry: u32): u32 => hashLength(entryEncoding(entry), valuePtr(entry));
+  type.countNames = hashCount;
   type.digestElement = hashDigestField;
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_HASH;
   type.defrag = hashDefrag;

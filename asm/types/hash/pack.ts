@@ -19,7 +19,6 @@ import {
   lpBytes,
   lpCount,
   lpDeleteRange,
-  lpEncodedBytes,
   lpFind,
   lpFirst,
   lpGet,
@@ -27,8 +26,10 @@ import {
   lpLength,
   lpNext,
   lpPosition,
+  lpPrepare,
   lpPrev,
   lpPtr,
+  lpPutHeader,
   lpReplace,
   lpReplaceInt,
   lpView,
@@ -57,8 +58,7 @@ export let packCreated: bool = false;
 
 /** Where a field is, 0 if it is not there. */
 export function packFind(lp: u32, name: u32, length: u32, step: u32): u32 {
-  const first = lpFirst(lp);
-  return first == 0 ? 0 : lpFind(lp, first, name, length, step - 1);
+  return lpFind(lp, lpFirst(lp), name, length, step - 1);
 }
 
 /** The field behind the one at `p`, 0 if that is the last. */
@@ -94,8 +94,8 @@ function append(
   valueLength: u32,
   step: u32,
 ): u32 {
-  const bytes = lpEncodedBytes(name, nameLength) +
-    lpEncodedBytes(value, valueLength) + ZERO_BYTES;
+  const bytes = lpPrepare(name, nameLength) +
+    lpPrepare(value, valueLength) + ZERO_BYTES;
   lp = makeRoom(lp, bytes);
   if (lp != 0) lp = lpAppend(lp, name, nameLength);
   if (lp != 0) lp = lpAppend(lp, value, valueLength);
@@ -195,9 +195,7 @@ export function packWithExpiries(lp: u32): u32 {
   const bytes = lpBytes(lp) + fields * ZERO_BYTES;
   const made = alloc(bytes);
   if (made == 0) return 0;
-  store<u32>(made, bytes);
-  const count = min<u32>(fields * EXPIRY_STEP, COUNT_UNKNOWN);
-  store<u16>(made, <u16>count, 4);
+  lpPutHeader(made, bytes, min<u32>(fields * EXPIRY_STEP, COUNT_UNKNOWN));
   let to = made + LP_HEADER_BYTES;
   let p = lpFirst(lp);
   while (p != 0) {

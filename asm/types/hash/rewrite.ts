@@ -1,5 +1,5 @@
 /**
- * Hashes, and sets whose members expire, as the commands that recreate them.
+ * Hashes, and sets that are hash tables, as the commands that recreate them.
  *
  * Uses no walk, view or look-up that others share (see rdb/out.ts).
  */
@@ -29,28 +29,22 @@ import {
   fieldValue,
 } from "../../structures/dict/field";
 import { tableDict, tableWhen } from "../../structures/field_table/table";
-import {
-  elementBytes,
-  LP_HEADER_BYTES,
-  lpCount,
-} from "../../structures/listpack";
+import { elementBytes, LP_END, LP_HEADER_BYTES, lpCount } from "../../structures/listpack";
 import { entryIsSet } from "../set/tag";
 import { EXPIRY_STEP, PLAIN_STEP } from "./pack";
 
-const END: u8 = 0xff;
-
 export function writeHash(encoding: u32, ptr: u32): bool {
-  if (encoding == ENCODING_HASHTABLE) return writeTable(ptr);
+  if (encoding == ENCODING_HASHTABLE) return writeDict(tableDict(ptr), ptr);
   const step = encoding == ENCODING_LISTPACK ? PLAIN_STEP : EXPIRY_STEP;
   items(lpCount(ptr) / step);
-  for (let p = ptr + LP_HEADER_BYTES; load<u8>(p) != END;) {
+  for (let p = ptr + LP_HEADER_BYTES; load<u8>(p) != LP_END;) {
     item("HMSET", 2);
     for (let i: u32 = 0; i < step; i++, p += elementBytes(p)) {
       if (i < 2) bulkElement(p);
     }
   }
   if (step == PLAIN_STEP) return false;
-  for (let p = ptr + LP_HEADER_BYTES; load<u8>(p) != END;) {
+  for (let p = ptr + LP_HEADER_BYTES; load<u8>(p) != LP_END;) {
     const name = p;
     p += elementBytes(p);
     p += elementBytes(p);
@@ -74,9 +68,8 @@ export function fieldExpiry(whenMs: i64): void {
   bulkInteger(1);
 }
 
-/** First all fields, or members, then when they expire. */
-export function writeTable(table: u32): bool {
-  const dict = tableDict(table);
+/** First all fields, or members, then when they expire. With `table` 0 it is a dict of members. */
+export function writeDict(dict: u32, table: u32): bool {
   const end = pieceEnd(dict);
   items(counted);
   for (let position = place; position < end; position++) {
@@ -84,25 +77,27 @@ export function writeTable(table: u32): bool {
     while (bucket != 0) {
       for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
         const element = load<u32>(slotAddress(bucket, ctz(slots)));
-        if (part == 0) writeField(element);
+        if (table == 0) writeMember(memberKey(element), memberKeyLength(element));
+        else if (part == 0) writeField(element);
         else writeFieldExpiry(table, element);
       }
       bucket = hasChild(bucket) ? childOf(bucket) : 0;
     }
   }
   const isPartOver = end >= walkEnd(dict);
-  const isOver = isPartOver && part == 1;
+  const isOver = isPartOver && (table == 0 || part == 1);
   if (isPartOver) goOnAt(part + 1, 0);
   else goOnAt(part, end);
   return !isOver;
 }
 
+function writeMember(member: u32, length: u32): void {
+  item("SADD", 1);
+  bulk(member, length);
+}
+
 function writeField(element: u32): void {
-  if (entryIsSet(keyEntry)) {
-    item("SADD", 1);
-    bulk(fieldKey(element), fieldKeyLength(element));
-    return;
-  }
+  if (entryIsSet(keyEntry)) return writeMember(fieldKey(element), fieldKeyLength(element));
   item("HMSET", 2);
   bulk(fieldKey(element), fieldKeyLength(element));
   const value = fieldValue(element);

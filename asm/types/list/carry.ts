@@ -5,9 +5,9 @@
  *   a copy: u32 length, the bytes
  */
 import {
+  BUFFER_BYTES,
   bufferData,
   bufferLength,
-  bufferNew,
   bufferReserve,
   bufferReset,
   bufferTake,
@@ -16,78 +16,29 @@ import { entryIsPaged } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoReserve } from "../../keyspace/undo";
 import { frameAppend, framePop, framePush } from "../../resp/frame";
-import { lpLength, lpNext, lpPrev, lpPtr, lpSeek, lpView } from "../../structures/listpack";
+import { lpLength, lpPtr, lpView } from "../../structures/listpack";
+import { listRead } from "./figures";
 import { listEnd, listOf } from "./forms";
-import {
-  nodeBytes,
-  nodeCount,
-  nodeIsPlain,
-  nodeNext,
-  nodePrev,
-  nodeUnview,
-  nodeView,
-} from "./node";
-import { elementLength, elementPtr, elementSeek, elementStep, pagedDelete } from "./paged";
-import {
-  listDeleteRange,
-  listSeek,
-  seekNode,
-  seekOffset,
-  STEP_RECORDS,
-} from "./quicklist";
+import { pagedDelete } from "./paged";
+import { listDeleteRange, STEP_RECORDS } from "./quicklist";
 
-let copies: u32 = 0;
+const copies: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 
-function copy(ptr: u32, length: u32): bool {
-  if (!bufferReserve(copies, 4 + length)) return false;
-  const at = bufferTake(copies, 4 + length);
-  store<u32>(at, length);
-  memory.copy(at + 4, ptr, length);
-  return true;
-}
-
-/** Copies up to `count` elements of a node from an offset on; how many, -1 when out of memory. */
-function copyNode(node: u32, offset: u32, count: u32, backwards: bool): i32 {
-  const data = nodeView(node);
-  if (data == 0) return -1;
-  let copied: i32 = 0;
-  if (nodeIsPlain(node)) copied = copy(data, nodeBytes(node)) ? 1 : -1;
-  else {
-    let p = lpSeek(data, <i32>offset);
-    while (p != 0 && <u32>copied < count) {
-      lpView(p);
-      if (!copy(lpPtr, lpLength)) {
-        copied = -1;
-        break;
-      }
-      copied++;
-      p = backwards ? lpPrev(data, p) : lpNext(data, p);
-    }
+/** The reader (`listRead`) that copies. */
+@unmanaged
+class Copier {
+  text(ptr: u32, length: u32): bool {
+    if (!bufferReserve(copies, 4 + length)) return false;
+    const at = bufferTake(copies, 4 + length);
+    store<u32>(at, length);
+    memory.copy(at + 4, ptr, length);
+    return true;
   }
-  nodeUnview(node, data);
-  return copied;
-}
 
-function copyPaged(entry: u32, start: u32, count: u32, backwards: bool): bool {
-  for (elementSeek(entry, start); copy(elementPtr(), elementLength()); elementStep(backwards)) {
-    if (--count == 0) return true;
+  element(p: u32): bool {
+    lpView(p);
+    return this.text(lpPtr, lpLength);
   }
-  return false;
-}
-
-function copyAll(entry: u32, start: u32, count: u32, backwards: bool): bool {
-  if (entryIsPaged(entry)) return copyPaged(entry, start, count, backwards);
-  listSeek(listOf(entry), start);
-  let node = seekNode;
-  let offset = seekOffset;
-  while (count != 0) {
-    const copied = copyNode(node, offset, count, backwards);
-    if (copied < 0) return false;
-    count -= copied;
-    node = backwards ? nodePrev(node) : nodeNext(node);
-    if (node != 0) offset = backwards ? nodeCount(node) - 1 : 0;
-  }
-  return true;
 }
 
 /**
@@ -101,10 +52,8 @@ export function listCarry(
   count: u32,
   backwards: bool,
 ): bool {
-  if (copies == 0) copies = bufferNew();
-  if (copies == 0) return false;
   bufferReset(copies);
-  if (!copyAll(entry, start, count, backwards) || !framePush()) return false;
+  if (!listRead<Copier>(entry, start, count, backwards) || !framePush()) return false;
   // There is always room for the name of a command.
   frameAppend(0, 0);
   const end = bufferData(copies) + bufferLength(copies);

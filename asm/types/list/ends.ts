@@ -7,6 +7,7 @@
  * Only nodes with a block of their own are changed like this, not a list that is
  * kept as one listpack, and not while an undo log is open.
  */
+import { allocCopy } from "../../base/blocks";
 import { alloc, blockBytes, free, usableSize } from "../../base/memory";
 import {
   elementBytes,
@@ -84,9 +85,8 @@ export function nodeDropFirst(node: u32): void {
 function shrink(node: u32): void {
   const length = nodeBytes(node);
   if (usableSize(nodeBlock(node)) == blockBytes(length)) return;
-  const block = alloc(length);
+  const block = allocCopy(nodeData(node), length);
   if (block == 0) return;
-  memory.copy(block, nodeData(node), length);
   free(nodeBlock(node));
   setData(node, block, 0);
 }

@@ -2,7 +2,7 @@
 import { free } from "../../base/memory";
 import { entryIsPaged } from "../../keyspace/entry";
 import { treeLength } from "../../paged/layout";
-import { lpFirst, lpLength, lpNext, lpPtr, lpView } from "../../structures/listpack";
+import { lpFirst, lpLength, lpNext, lpPrev, lpPtr, lpSeek, lpView } from "../../structures/listpack";
 import { listOf, optionsOf } from "./forms";
 import {
   depthOf,
@@ -14,9 +14,12 @@ import {
   nodeIsCompressed,
   nodeIsPlain,
   nodeNext,
+  nodePrev,
+  nodeUnview,
   nodeView,
 } from "./node";
 import { elementLength, elementPtr, elementsBytes, elementSeek, elementStep, elementTree, leavesOf } from "./paged";
+import { listSeek, seekNode, seekOffset } from "./quicklist";
 
 /** Nodes of a list. */
 export function listNodesOf(entry: u32): u32 {
@@ -168,4 +171,43 @@ export function listWalkPtr(): u32 {
 
 export function listWalkLength(): u32 {
   return length;
+}
+
+/**
+ * Passes `count` elements from `start` on, forwards or backwards, all of which must be there, to
+ * `T`: a class without fields whose methods `text(ptr, length)` and `element(p)`, for one in
+ * a listpack, return false when out of memory. So does this.
+ */
+export function listRead<T>(entry: u32, start: u32, count: u32, backwards: bool): bool {
+  if (count == 0) return true;
+  const reader = changetype<T>(0);
+  if (entryIsPaged(entry)) {
+    elementSeek(entry, start);
+    do {
+      if (!reader.text(elementPtr(), elementLength())) return false;
+    } while (--count != 0 && elementStep(backwards));
+    return true;
+  }
+  listSeek(listOf(entry), start);
+  let node = seekNode;
+  let offset = seekOffset;
+  while (count != 0) {
+    const view = nodeView(node);
+    if (view == 0) return false;
+    let ok = true;
+    if (nodeIsPlain(node)) {
+      ok = reader.text(view, nodeBytes(node));
+      count--;
+    } else {
+      for (let p = lpSeek(view, <i32>offset); ok && p != 0 && count != 0; count--) {
+        ok = reader.element(p);
+        p = backwards ? lpPrev(view, p) : lpNext(view, p);
+      }
+    }
+    nodeUnview(node, view);
+    if (!ok) return false;
+    node = backwards ? nodePrev(node) : nodeNext(node);
+    if (node != 0) offset = backwards ? nodeCount(node) - 1 : 0;
+  }
+  return true;
 }

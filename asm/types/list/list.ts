@@ -3,7 +3,8 @@
  * happens whole or returns its out-of-memory code, as all primitives. On a paged
  * list it throws instead (paged.ts).
  */
-import { alloc, free } from "../../base/memory";
+import { allocCopy } from "../../base/blocks";
+import { free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
@@ -253,10 +254,8 @@ export function listHold(entry: u32, atHead: bool): bool {
 
 function hold(ptr: u32, length: u32): bool {
   heldLength = length;
-  held = alloc(heldLength);
-  if (held == 0) return false;
-  memory.copy(held, ptr, heldLength);
-  return true;
+  held = allocCopy(ptr, length);
+  return held != 0;
 }
 
 export function listHeld(): u32 {

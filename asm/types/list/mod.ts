@@ -1,13 +1,12 @@
 /** Values of type list: what values of every type have to offer (types/table.ts). */
-import { alloc, free, usableSize } from "../../base/memory";
+import { allocCopy } from "../../base/blocks";
+import { free, usableSize } from "../../base/memory";
 import { ENCODING_PAGED } from "../../keyspace/entry";
-import { pagedTree, treeLength } from "../../paged/layout";
 import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
-import { lpBytes, lpCount } from "../../structures/listpack";
+import { lpBytes } from "../../structures/listpack";
 import {
   LIST_BOOKMARK,
   LIST_BYTES,
-  listCount,
   listHead,
   listNodes,
   NODE_BYTES,
@@ -22,13 +21,6 @@ import { ENCODING_QUICKLIST } from "./tag";
 
 /** Nodes looked at to measure a list. */
 const USAGE_SAMPLE_NODES: u32 = 256;
-
-/** Elements of the value. */
-export function listLength(encoding: u32, ptr: u32): u32 {
-  if (encoding == ENCODING_QUICKLIST) return listCount(ptr);
-  if (encoding == ENCODING_PAGED) return treeLength(pagedTree(ptr, 0));
-  return ptr != 0 ? lpCount(ptr) : 0;
-}
 
 /** Bytes of all blocks of the value; of long lists, about. */
 export function listUsage(encoding: u32, ptr: u32): f64 {
@@ -48,19 +40,13 @@ export function listUsage(encoding: u32, ptr: u32): f64 {
   return bytes + <f64>usableSize(ptr);
 }
 
-function copyBlock(from: u32, bytes: u32): u32 {
-  const block = alloc(bytes);
-  if (block != 0) memory.copy(block, from, bytes);
-  return block;
-}
-
 /** A copy of a node and its data; 0 when out of memory. */
 function copyNode(node: u32): u32 {
-  const copy = copyBlock(node, NODE_BYTES);
+  const copy = allocCopy(node, NODE_BYTES);
   if (copy == 0) return 0;
   const isCompressed = nodeIsCompressed(node);
   const bytes = isCompressed ? load<u32>(node, 16) : nodeBytes(node);
-  const data = copyBlock(nodeData(node), bytes);
+  const data = allocCopy(nodeData(node), bytes);
   if (data == 0) {
     free(copy);
     return 0;
@@ -73,8 +59,8 @@ function copyNode(node: u32): u32 {
 /** A deep copy; 0 when out of memory. */
 export function listCopy(encoding: u32, ptr: u32): u32 {
   if (encoding == ENCODING_PAGED) return pagedCopy(ptr);
-  if (encoding != ENCODING_QUICKLIST) return copyBlock(ptr, lpBytes(ptr));
-  const list = copyBlock(ptr, LIST_BYTES);
+  if (encoding != ENCODING_QUICKLIST) return allocCopy(ptr, lpBytes(ptr));
+  const list = allocCopy(ptr, LIST_BYTES);
   if (list == 0) return 0;
   store<u32>(list, 0);
   store<u32>(list, 0, LIST_BOOKMARK);

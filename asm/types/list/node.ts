@@ -30,7 +30,7 @@
  *
  * A list with a single listpack is kept as that listpack alone, which is how
  * most lists are. To change it, it is dressed up as a list of one node in static
- * memory (VIEW_LIST, VIEW_NODE); see mod.ts.
+ * memory (VIEW_LIST, VIEW_NODE); see forms.ts.
  */
 import { alloc, free } from "../../base/memory";
 import { lzfCompress, lzfDecompress } from "../../base/lzf";

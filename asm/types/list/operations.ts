@@ -1,8 +1,9 @@
 /** The operations of lists (types/table.ts). */
 import { addKeepingKernel, addReadingKernel, addWritingKernel, Keys } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
-import { entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
+import { ENCODING_PAGED, entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { BulkLoad } from "../../paged/bulk_load";
+import { pagedTree, treeLength } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
 import {
   RDB_LIST,
@@ -11,6 +12,7 @@ import {
   RDB_LIST_ZIPLIST,
 } from "../../rdb/layout";
 import { goOnUnlessZero, place } from "../../rewrite/progress";
+import { lpCount } from "../../structures/listpack";
 import { loaded, registerRdbType, registerType } from "../table";
 import { listCheck } from "./check";
 import { listDefrag } from "./defrag";
@@ -23,7 +25,8 @@ import {
   listWalkPtr,
 } from "./figures";
 import { listOf } from "./forms";
-import { listCopy, listFreeSome, listLength, listUsage } from "./mod";
+import { listCopy, listFreeSome, listUsage } from "./mod";
+import { listCount } from "./node";
 import { pagedListNew } from "./paged";
 import { listWeight, pagedAppendNodes, pagedRewrite, pagedSaveFrom } from "./paged_transfer";
 import { decodeList, listEncoding } from "./rdb_decode";
@@ -44,12 +47,14 @@ import {
   lanePushx,
   laneRpoplpush,
 } from "./lane";
-import { TYPE_LIST } from "./tag";
+import { ENCODING_QUICKLIST, TYPE_LIST } from "./tag";
 
 @unmanaged
 export class ListOperations {
   length(encoding: u32, value: u32): u32 {
-    return listLength(encoding, value);
+    if (encoding == ENCODING_QUICKLIST) return listCount(value);
+    if (encoding == ENCODING_PAGED) return treeLength(pagedTree(value, 0));
+    return value != 0 ? lpCount(value) : 0;
   }
 
   memory(encoding: u32, value: u32): f64 {

@@ -22,13 +22,13 @@ import {
   lpBytes,
   lpDelete,
   lpDeleteRange,
-  lpEncodedBytes,
   lpFind,
   lpFirst,
   lpInsertAfter,
   lpInsertBefore,
   lpLast,
   lpNext,
+  lpPrepare,
   lpPrepend,
   lpReplace,
   lpSeek,
@@ -418,7 +418,7 @@ export function listReplaceAt(
   if (!nodeIsPlain(node) && !large) {
     const p = lpSeek(data, <i32>offset);
     const bytes = <u64>nodeBytes(node) - elementBytes(p) +
-      lpEncodedBytes(ptr, length);
+      lpPrepare(ptr, length);
     const count = nodeCount(node);
     if (count == 1 || isPacked(list) || !exceeds(listOptions(list), bytes, count)) {
       const lp = lpReplace(data, p, ptr, length);

@@ -46,7 +46,7 @@ import {
   RDB_LIST_QUICKLIST_2,
   RDB_LIST_ZIPLIST,
 } from "../../rdb/layout";
-import { takeListpack, takeZiplist } from "../../rdb/packs";
+import { refuse, takeListpack, takeZiplist } from "../../rdb/packs";
 import {
   problem,
   PROBLEM_EMPTY,
@@ -151,10 +151,7 @@ function readAll(type: u32): void {
 
 /** A list; 0 if there is a problem. No undo log may be open. */
 export function decodeList(type: u32): u32 {
-  if (listStart(false) == 0) {
-    problemNote(PROBLEM_MEMORY);
-    return 0;
-  }
+  if (listStart(false) == 0) return refuse(0, PROBLEM_MEMORY);
   resetAddedNodes();
   paged = 0;
   batchBytes = 0;

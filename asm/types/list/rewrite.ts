@@ -7,11 +7,7 @@ import { outFail } from "../../rdb/out";
 import { item, items } from "../../rewrite/items";
 import { bulk, bulkElement } from "../../rewrite/out";
 import { goOnAt, PIECE, place } from "../../rewrite/progress";
-import {
-  elementBytes,
-  LP_HEADER_BYTES,
-  lpCount,
-} from "../../structures/listpack";
+import { elementBytes, LP_END, LP_HEADER_BYTES, lpCount } from "../../structures/listpack";
 import {
   listHead,
   nodeBytes,
@@ -23,10 +19,8 @@ import {
 } from "./node";
 import { ENCODING_QUICKLIST } from "./tag";
 
-const END: u8 = 0xff;
-
 function pushAll(lp: u32): void {
-  for (let p = lp + LP_HEADER_BYTES; load<u8>(p) != END; p += elementBytes(p)) {
+  for (let p = lp + LP_HEADER_BYTES; load<u8>(p) != LP_END; p += elementBytes(p)) {
     item("RPUSH", 1);
     bulkElement(p);
   }

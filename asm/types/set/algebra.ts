@@ -7,13 +7,7 @@
  * suspended, and so are complete before anything changes: a source may be the
  * destination.
  */
-import {
-  bufferData,
-  bufferNew,
-  bufferReserve,
-  bufferReset,
-  bufferTake,
-} from "../../base/buffer";
+import { BUFFER_BYTES, bufferData, bufferReserve, bufferReset, bufferTake } from "../../base/buffer";
 import { parseI64 } from "../../base/number";
 import { collectionStore } from "../../keyspace/collection";
 import {
@@ -24,7 +18,7 @@ import {
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { replyDeferred, replyDeferredSet, replySet } from "../../resp/reply";
 import { lpIndexFind, lpIndexForget } from "../../structures/listpack_index";
-import { eachBegin, eachNext } from "./each";
+import { eachBegin, eachNext, setEachBegin } from "./each";
 import {
   INTEGER_BYTES_MAX,
   memberCount,
@@ -43,7 +37,7 @@ import { ENCODING_INTSET, TYPE_SET } from "./tag";
 import { buildAdd, buildBegin, buildFree, buildKeep, buildRemove } from "./build";
 
 /** Operands: entries, u32 each; and how many they are. */
-let operands: u32 = 0;
+const operands: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 export let count: u32 = 0;
 
 /** More are not worth sorting. */
@@ -53,15 +47,14 @@ export const LOOKED_UP_MAX: u32 = 6;
 
 /** Forgets the operands. */
 export function setOperandsReset(): void {
-  if (operands != 0) bufferReset(operands);
+  bufferReset(operands);
   lpIndexForget();
   count = 0;
 }
 
 /** Adds an operand: an entry with a set, or 0. False when out of memory. */
 export function setOperand(entry: u32): bool {
-  if (operands == 0) operands = bufferNew();
-  if (operands == 0 || !bufferReserve(operands, 4)) return false;
+  if (!bufferReserve(operands, 4)) return false;
   store<u32>(bufferTake(operands, 4), entry);
   count++;
   return true;
@@ -88,13 +81,6 @@ export function has(entry: u32): bool {
   return entryEncoding(entry) == ENCODING_LISTPACK && !viewIsInteger
     ? lpIndexFind(valuePtr(entry), viewPtr, viewLength, 0) != 0
     : viewIsIn(entryEncoding(entry), valuePtr(entry));
-}
-
-/** Begins a walk over the members of an operand, which is there. */
-// @ts-ignore: decorator
-@inline
-export function begin(entry: u32): void {
-  eachBegin(entryEncoding(entry), valuePtr(entry));
 }
 
 /** Sorts the operands from `first` on by size, if they are not very many. */
@@ -130,7 +116,7 @@ function smallestFirst(): void {
 function beginIntersection(): void {
   smallestFirst();
   sortOperands(1, false);
-  begin(operand(0));
+  setEachBegin(operand(0));
 }
 
 /** Has the next member of the intersection in view; false at the end. */
@@ -208,34 +194,27 @@ export function setInterStore(db: u32, key: u32, keyLength: u32): i32 {
 
 /** Stores what has been built, if it is not empty; `ok` is false if memory ran out. */
 function storeWork(db: u32, key: u32, keyLength: u32, ok: bool): i32 {
-  if (!ok) {
-    buildFree();
-    return OUT_OF_MEMORY;
-  }
-  const size = memberCount(workEncoding, workPtr);
-  if (size == 0) {
-    buildFree();
-    return 0;
-  }
-  const encoding = workEncoding;
-  const ptr = workPtr;
-  if (collectionStore(db, key, keyLength, TYPE_SET, encoding, ptr) != 0) {
+  const size = ok ? <i32>memberCount(workEncoding, workPtr) : OUT_OF_MEMORY;
+  if (size > 0 && collectionStore(db, key, keyLength, TYPE_SET, workEncoding, workPtr) != 0) {
     buildKeep();
-    return <i32>size;
+    return size;
   }
   buildFree();
-  return OUT_OF_MEMORY;
+  return size == 0 ? 0 : OUT_OF_MEMORY;
 }
 
 // ----------------------------------------------------------------------- union
 
-/** Makes the union the work; false when out of memory. */
-function buildUnion(): bool {
+/** Makes the union the work, or `limit` of its members (0: all); false when out of memory. */
+export function buildUnion(limit: f64 = 0): bool {
   if (!buildBegin(ENCODING_INTSET)) return false;
   for (let i: u32 = 0; i < count; i++) {
     if (operand(i) == 0) continue;
-    begin(operand(i));
-    while (eachNext()) if (buildAdd() == OUT_OF_MEMORY) return false;
+    setEachBegin(operand(i));
+    while (eachNext()) {
+      if (buildAdd() == OUT_OF_MEMORY) return false;
+      if (limit != 0 && <f64>memberCount(workEncoding, workPtr) == limit) return true;
+    }
   }
   return true;
 }
@@ -267,7 +246,7 @@ function replyUnion(): void {
   const mark = replyDeferred();
   let found: u32 = 0;
   for (let i: u32 = 0; i < count && operand(i) != 0; i++) {
-    begin(operand(i));
+    setEachBegin(operand(i));
     while (eachNext()) {
       let before: u32 = 0;
       while (before < i && !has(operand(before))) before++;
@@ -321,7 +300,7 @@ export function nextInFirstOnly(): bool {
 
 export function beginDifference(): void {
   sortOperands(1, true);
-  begin(operand(0));
+  setEachBegin(operand(0));
 }
 
 /** Makes the difference the work; false when out of memory. */
@@ -333,11 +312,11 @@ export function buildDifference(): bool {
     while (nextInFirstOnly()) if (buildAdd() == OUT_OF_MEMORY) return false;
     return true;
   }
-  begin(operand(0));
+  setEachBegin(operand(0));
   while (eachNext()) if (buildAdd() == OUT_OF_MEMORY) return false;
   for (let i: u32 = 1; i < count; i++) {
     if (operand(i) == 0) continue;
-    begin(operand(i));
+    setEachBegin(operand(i));
     while (eachNext()) buildRemove();
     if (memberCount(workEncoding, workPtr) == 0) break;
   }

@@ -14,9 +14,9 @@ import {
   unionClear,
 } from "../../structures/hyperloglog";
 import {
-  begin,
   beginDifference,
   buildDifference,
+  buildUnion,
   count,
   has,
   LOOKED_UP_MAX,
@@ -25,18 +25,16 @@ import {
   shouldLookUp,
   sortOperands,
 } from "./algebra";
-import { eachNext, liveCount } from "./each";
+import { eachNext, liveCount, setEachBegin } from "./each";
 import {
   memberCount,
-  OUT_OF_MEMORY,
   viewAsText,
   viewLength,
   viewPtr,
   workEncoding,
   workPtr,
 } from "./member";
-import { ENCODING_INTSET } from "./tag";
-import { buildAdd, buildBegin, buildFree } from "./build";
+import { buildFree } from "./build";
 
 const NO_MEMORY: f64 = -1;
 
@@ -50,7 +48,7 @@ function within(members: f64, limit: f64): f64 {
 export function setUnionCount(limit: f64): f64 {
   if (count <= LOOKED_UP_MAX) return countByLookUps(limit);
   const wasOpen = undoSuspend();
-  const members = countByGathering(limit);
+  const members = buildUnion(limit) ? <f64>memberCount(workEncoding, workPtr) : NO_MEMORY;
   buildFree();
   undoResume(wasOpen);
   return members;
@@ -61,7 +59,7 @@ function countByLookUps(limit: f64): f64 {
   sortOperands(0, true);
   let members = operand(0) == 0 ? 0 : <f64>liveCount(operand(0));
   for (let i: u32 = 1; i < count && operand(i) != 0; i++) {
-    begin(operand(i));
+    setEachBegin(operand(i));
     while (eachNext()) {
       if (limit != 0 && members >= limit) return limit;
       let before: u32 = 0;
@@ -72,29 +70,12 @@ function countByLookUps(limit: f64): f64 {
   return within(members, limit);
 }
 
-/** Members of a set to which all are added. */
-function countByGathering(limit: f64): f64 {
-  if (!buildBegin(ENCODING_INTSET)) return NO_MEMORY;
-  let members: f64 = 0;
-  for (let i: u32 = 0; i < count; i++) {
-    if (operand(i) == 0) continue;
-    begin(operand(i));
-    while (eachNext()) {
-      const added = buildAdd();
-      if (added == OUT_OF_MEMORY) return NO_MEMORY;
-      members += <f64>added;
-      if (members == limit) return members;
-    }
-  }
-  return members;
-}
-
 /** About as many as the union has, by a HyperLogLog: as PFCOUNT would tell. */
 export function setUnionEstimate(limit: f64): f64 {
   unionClear();
   for (let i: u32 = 0; i < count; i++) {
     if (operand(i) == 0) continue;
-    begin(operand(i));
+    setEachBegin(operand(i));
     while (eachNext()) {
       viewAsText();
       lookAt(viewPtr, viewLength);

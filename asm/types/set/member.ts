@@ -202,8 +202,7 @@ export function memberCount(encoding: u32, ptr: u32): u32 {
 let foundAt: u32 = 0;
 
 function inListpack(ptr: u32, member: u32, length: u32): bool {
-  const first = lpFirst(ptr);
-  foundAt = first == 0 ? 0 : lpFind(ptr, first, member, length, 0);
+  foundAt = lpFind(ptr, lpFirst(ptr), member, length, 0);
   return foundAt != 0;
 }
 
@@ -264,7 +263,7 @@ function dictOf(encoding: u32, ptr: u32): u32 {
 }
 
 /** Adds a member that is not there to a dict nobody has seen yet. */
-function putNew(dict: u32, member: u32, length: u32): bool {
+export function putNew(dict: u32, member: u32, length: u32): bool {
   const element = alloc(memberHeaderBytes(length) + length);
   if (element == 0) return false;
   memberWrite(element, member, length);

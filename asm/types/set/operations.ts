@@ -1,14 +1,17 @@
 /** The operations of sets (types/table.ts). */
+import { allocCopy } from "../../base/blocks";
 import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { sortAdd } from "../../commands/sort";
 import {
   ENCODING_HASHTABLE,
+  ENCODING_PAGED,
   ENCODING_TABLE,
   entryEncoding,
   entryIsPaged,
   valuePtr,
 } from "../../keyspace/entry";
 import { BulkLoad } from "../../paged/bulk_load";
+import { pagedCopy } from "../../paged/value";
 import {
   RDB_SET,
   RDB_SET_INTSET,
@@ -18,8 +21,13 @@ import {
   RDB_SET_TABLE_EX,
 } from "../../rdb/layout";
 import { goOnUnlessZero, partAndPlace } from "../../rewrite/progress";
+import { dictNew } from "../../structures/dict/dict";
+import { walkFreeSome } from "../../structures/dict/dict_walk";
+import { KIND_MEMBER } from "../../structures/dict/element";
+import { lpBytes } from "../../structures/listpack";
 import { loaded, registerRdbType, registerType } from "../table";
 import { setCheck } from "./check";
+import { intsetBytes } from "./intset";
 import {
   laneSadd,
   laneScard,
@@ -33,22 +41,23 @@ import {
 import { setDefrag } from "./defrag";
 import { setDigest, setDigestMember, setScanNames } from "./digest";
 import { eachBegin, eachNext } from "./each";
-import { setFreeSome, viewAsText, viewLength, viewPtr } from "./member";
-import { setCopy, setLength, setUsage } from "./mod";
+import { memberCount, putNew, setFreeSome, viewAsText, viewLength, viewPtr } from "./member";
+import { setUsage } from "./mod";
 import { decodeSet, setEncoding } from "./rdb_decode";
 import { encodeSet, encodeSetFrom, savedSetFits, setRdbType } from "./rdb_encode";
 import { writeSet } from "./rewrite";
-import { TYPE_SET } from "./tag";
+import { setCard } from "./set";
+import { ENCODING_INTSET, TYPE_SET } from "./tag";
 import { pagedOperations } from "../../paged/operations";
 import { pagedAdd, pagedFieldsNew, pagedFieldsProbe } from "../hash/paged";
 import { bulkLoadDict, dictWeight, hashBulkLoad } from "../hash/paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
-import { tableDict } from "../../structures/field_table/table";
+import { tableCopy, tableDict } from "../../structures/field_table/table";
 
 @unmanaged
 export class SetOperations {
   length(encoding: u32, value: u32): u32 {
-    return setLength(encoding, value);
+    return memberCount(encoding, value);
   }
 
   memory(encoding: u32, value: u32): f64 {
@@ -56,7 +65,19 @@ export class SetOperations {
   }
 
   copy(encoding: u32, value: u32): u32 {
-    return setCopy(encoding, value);
+    if (encoding == ENCODING_INTSET) return allocCopy(value, intsetBytes(value));
+    if (encoding == ENCODING_TABLE) return tableCopy(value);
+    if (encoding == ENCODING_PAGED) return pagedCopy(value);
+    if (encoding != ENCODING_HASHTABLE) return allocCopy(value, lpBytes(value));
+    const dict = dictNew(KIND_MEMBER);
+    if (dict == 0) return 0;
+    eachBegin(encoding, value);
+    while (eachNext()) {
+      if (putNew(dict, viewPtr, viewLength)) continue;
+      while (walkFreeSome(dict, 1 << 30));
+      return 0;
+    }
+    return dict;
   }
 
   freeSome(encoding: u32, value: u32, limit: u32): bool {
@@ -131,7 +152,7 @@ function savePiece(entry: u32, rdbType: u32): bool {
 export function registerSet(): void {
   const type = registerType<SetOperations>(TYPE_SET);
   type.scanNames = setScanNames;
-  type.countNames = (entry: u32): u32 => setLength(entryEncoding(entry), valuePtr(entry));
+  type.countNames = setCard;
   type.digestElement = setDigestMember;
   type.isDivisible = (rdbType: u32, isForAikv: bool): bool => isForAikv || rdbType == RDB_SET;
   type.defrag = setDefrag;

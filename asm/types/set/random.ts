@@ -1,15 +1,13 @@
 /** Members drawn at random: SRANDMEMBER and SPOP. */
+import { free } from "../../base/memory";
 import { replaceValue } from "../../keyspace/entry_value";
-import { dictAdd, dictFind, dictNew } from "../../structures/dict/dict";
-import { dictRandom } from "../../structures/dict/dict_random";
-import { walkFreeBuckets } from "../../structures/dict/dict_walk";
+import { dictDrawDistinct, dictRandom } from "../../structures/dict/dict_random";
 import {
   effectArgument,
   effectBegin,
   effectEnd,
   effectsRecording,
 } from "../../keyspace/effects_log";
-import { KIND_MEMBER } from "../../structures/dict/element";
 import {
   ENCODING_HASHTABLE,
   ENCODING_LISTPACK,
@@ -23,7 +21,6 @@ import {
 } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoReserve, undoResume, undoSuspend } from "../../keyspace/undo";
-import { siphash } from "../../base/siphash";
 import { outputFlags, outputSelected } from "../../resp/output";
 import { replyArray, replyBulk, replyBulkI64, replySet } from "../../resp/reply";
 import { lpSeek } from "../../structures/listpack";
@@ -146,30 +143,15 @@ function replySample(paged: u32, count: u32): bool {
 
 /** Draws until `count` different ones have come. */
 function drawDistinct(dict: u32, count: u32): bool {
-  // Holds elements of the set, which are not its own.
-  const drawn = dictNew(KIND_MEMBER);
+  const drawn = dictDrawDistinct(dict, count);
   if (drawn == 0) return false;
-  let found: u32 = 0;
-  while (found < count) {
-    const element = dictRandom(dict);
-    viewElement(element);
-    const hash = siphash(viewPtr, viewLength);
-    if (dictFind(drawn, viewPtr, viewLength, hash) != 0) continue;
-    if (!dictAdd(drawn, element, hash)) {
-      walkFreeBuckets(drawn);
-      return false;
-    }
-    found++;
-  }
   replyArray(count);
-  replyElements(drawn);
-  walkFreeBuckets(drawn);
+  for (let i: u32 = 0; i < count; i++) {
+    viewElement(load<u32>(drawn + (i << 2)));
+    replyView();
+  }
+  free(drawn);
   return true;
-}
-
-function replyElements(dict: u32): void {
-  eachBegin(ENCODING_HASHTABLE, dict);
-  while (eachNext()) replyView();
 }
 
 // ------------------------------------------------------------------------ SPOP
@@ -253,13 +235,11 @@ function draw(encoding: u32, ptr: u32, stay: u32): bool {
     }
     return true;
   }
-  viewRandom(encoding, ptr);
-  let have: u32 = 0;
-  while (true) {
+  for (let have: u32 = 0; have < stay;) {
+    viewRandom(encoding, ptr);
     const added = buildAdd();
     if (added == OUT_OF_MEMORY) return false;
     have += <u32>added;
-    if (have == stay) return true;
-    viewRandom(encoding, ptr);
   }
+  return true;
 }

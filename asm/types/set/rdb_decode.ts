@@ -78,10 +78,7 @@ function readMembers(): u32 {
       const encoding = setBelongsIntset(count)
         ? ENCODING_INTSET
         : ENCODING_HASHTABLE;
-      if (!buildBegin(encoding)) {
-        problemNote(PROBLEM_MEMORY);
-        return 0;
-      }
+      if (!buildBegin(encoding)) return refuse(0, PROBLEM_MEMORY);
     }
     added(buildAddText(textPtr, textLength));
     if (problem != 0) break;
@@ -93,10 +90,7 @@ function readMembers(): u32 {
 function readIntset(): u32 {
   if (!readString()) return 0;
   countVerified();
-  if (!intsetIsSound(textPtr, textLength)) {
-    problemNote(PROBLEM_INTSET);
-    return 0;
-  }
+  if (!intsetIsSound(textPtr, textLength)) return refuse(0, PROBLEM_INTSET);
   const count = intsetLength(textPtr);
   if (setBelongsIntset(count)) {
     setEncoding = ENCODING_INTSET;

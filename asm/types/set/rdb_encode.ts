@@ -9,11 +9,7 @@ import { RDB_SET, RDB_SET_INTSET, RDB_SET_METADATA } from "../../rdb/layout";
 import { putLength, putString } from "../../rdb/out";
 import { heapCount } from "../../structures/field_table/expiries";
 import { tableDict } from "../../structures/field_table/table";
-import {
-  elementBytes,
-  LP_HEADER_BYTES,
-  lpCount,
-} from "../../structures/listpack";
+import { lpCount, lpFirst, lpNext } from "../../structures/listpack";
 import { encodeDict, encodeDictFrom } from "../hash/rdb_table";
 import { intsetBytes } from "./intset";
 import { ENCODING_INTSET } from "./tag";
@@ -36,11 +32,7 @@ export function encodeSet(encoding: u32, ptr: u32, rdbType: u32): void {
     putString(ptr, intsetBytes(ptr));
   } else if (encoding == ENCODING_LISTPACK) {
     putLength(lpCount(ptr));
-    let p = ptr + LP_HEADER_BYTES;
-    while (load<u8>(p) != 0xff) {
-      putElement(p);
-      p += elementBytes(p);
-    }
+    for (let p = lpFirst(ptr); p != 0; p = lpNext(ptr, p)) putElement(p);
   } else if (encoding == ENCODING_TABLE) encodeDict(tableDict(ptr), ptr, rdbType);
   else encodeDict(ptr, 0, rdbType);
 }

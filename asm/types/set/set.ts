@@ -2,7 +2,8 @@
  * Changes of an entry's set, with the arguments of the command as members. All
  * count as changes of the key by what they add or remove.
  */
-import { alloc, free } from "../../base/memory";
+import { allocZeroed } from "../../base/blocks";
+import { free } from "../../base/memory";
 import { collectionNew } from "../../keyspace/collection";
 import { setEncoding, setValue } from "../../keyspace/entry_value";
 import { ENCODING_LISTPACK, entryEncoding, valuePtr } from "../../keyspace/entry";
@@ -154,9 +155,8 @@ function addEach(
 /** `addEach` that takes back by itself what it did before memory ran out. */
 function addAll(db: u32, entry: u32, first: u32, end: u32): i32 {
   const count = end - first;
-  const notes = alloc(count);
+  const notes = allocZeroed(count);
   if (notes == 0) return OUT_OF_MEMORY;
-  memory.fill(notes, 0, count);
   const added = addEach(db, entry, first, end, notes);
   for (let i: u32 = 0; added == OUT_OF_MEMORY && i < count; i++) {
     if (load<u8>(notes + i) == 0) continue;

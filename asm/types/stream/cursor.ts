@@ -3,13 +3,11 @@
  * cursor: what walks must not be interrupted by another walk, and the listpack
  * it is in must not change.
  */
-import { elementBytes, LP_HEADER_BYTES, lpLast, lpPrev } from "../../structures/listpack";
+import { elementBytes, LP_END, LP_HEADER_BYTES, lpLast, lpPrev } from "../../structures/listpack";
 import { thingMs, thingSeq } from "../../structures/id_tree";
 import { ENTRY_DELETED, ENTRY_SAME_FIELDS } from "./layout";
 import { integerAt, nodeListpack, skip } from "./node";
 import { nodeAtOrBefore, nodeFirst, nodeNext, nodePrevious } from "./nodes";
-
-const END: u8 = 0xff;
 
 /** 0 if the walk ends with its node. */
 let stream: u32 = 0;
@@ -55,7 +53,7 @@ function firstEntry(): u32 {
   let p = masterFields;
   for (let i: u32 = 0; i < masterCount; i++) p = skip(p);
   p = skip(p);
-  return load<u8>(p) == END ? 0 : p;
+  return load<u8>(p) == LP_END ? 0 : p;
 }
 
 /** The entry whose last element is at `p`; 0 if that ends the master entry. */
@@ -72,7 +70,7 @@ function entryAfter(): u32 {
   const data = entryFlags & ENTRY_SAME_FIELDS ? entryFields : entryFields << 1;
   for (let i: u32 = 0; i < data; i++) p = p + elementBytes(p);
   p = skip(p);
-  return load<u8>(p) == END ? 0 : p;
+  return load<u8>(p) == LP_END ? 0 : p;
 }
 
 function readEntry(p: u32): void {

@@ -204,15 +204,10 @@ export function consumerNew(
   return consumer;
 }
 
-/** The consumer has tried to read, and perhaps was given something. */
-export function consumerSeen(
-  consumer: u32,
-  nowMs: i64,
-  isActive: bool,
-): bool {
-  if (!undoReserve(2)) return false;
+/** The consumer has tried to read. */
+export function consumerSeen(consumer: u32, nowMs: i64): bool {
+  if (!undoReserve(1)) return false;
   put64(consumer + CONSUMER_SEEN, <u64>nowMs);
-  if (isActive) put64(consumer + CONSUMER_ACTIVE, <u64>nowMs);
   return true;
 }
 

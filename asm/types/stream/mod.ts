@@ -39,7 +39,7 @@ import {
   producersOf,
   producersUsage,
 } from "./producers";
-import { lengthOf, streamNew } from "./stream";
+import { streamNew } from "./stream";
 import { isInPages, numberOf, pagesNumber } from "./pending_pages";
 import { inOrderAt, inOrderNext, pendingConsumer, pendingNew } from "./pending";
 
@@ -48,11 +48,6 @@ const NODES_MEASURED: u32 = 64;
 /** Elements that freeing a listpack counts for. */
 const NODE_ELEMENTS: u32 = 8;
 const FREE_ALL: u32 = 0xffffffff;
-
-/** Entries of the stream. */
-export function streamLength(_encoding: u32, ptr: u32): u32 {
-  return <u32>lengthOf(ptr);
-}
 
 // ------------------------------------------------------------------ measuring
 
@@ -228,9 +223,7 @@ export function streamFreeSome(_encoding: u32, ptr: u32, limit: u32): bool {
     const group = listAt(groups, listCount(groups) - 1);
     limit = groupFreeSome(group, limit);
     if (limit == 0) return true;
-    if (load<u32>(group, GROUP_CONSUMERS) != 0) {
-      free(load<u32>(group, GROUP_CONSUMERS));
-    }
+    free(load<u32>(group, GROUP_CONSUMERS));
     free(group);
     store<u32>(groups, listCount(groups) - 1);
     limit--;

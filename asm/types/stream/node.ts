@@ -16,10 +16,11 @@ import {
 } from "../../keyspace/undo";
 import {
   elementBytes,
+  LP_END,
+  LP_HEADER_BYTES,
   lpBytes,
   lpEquals,
   lpGet,
-  LP_HEADER_BYTES,
   lpInt,
 } from "../../structures/listpack";
 import { integerBytes, putInteger, putText, textBytes } from "./encode";
@@ -31,7 +32,6 @@ export const NODE_BYTES_MAX: u32 = 1 << 30;
 export const SLACK_BYTES: u32 = 8;
 /** A block that grows takes no more than this in advance. */
 const ADVANCE_BYTES_MAX: u32 = 4096;
-const END: u32 = 0xff;
 const COUNT_UNKNOWN: u32 = 65535;
 
 let nodeBytesMax: u32 = 4096;
@@ -179,7 +179,7 @@ function writeEntry(
     at = putText(at, textOf(pair), lengthOf(pair));
   }
   at = putInteger(at, <i64>entryElements(same, fields));
-  store<u8>(at, <u8>END);
+  store<u8>(at, LP_END);
 }
 
 /** A node with one entry, whose ID is the master's; 0 when out of memory. */

@@ -1,6 +1,6 @@
 /** The operations of streams (types/table.ts). */
 import { ENCODING_PAGED } from "../../keyspace/entry";
-import { pagedRest, useThirdTree } from "../../paged/layout";
+import { restOf, useThirdTree } from "../../paged/layout";
 import { pagedOperations } from "../../paged/operations";
 import { pagedUsage } from "../../paged/value";
 import {
@@ -16,7 +16,7 @@ import { streamDefrag } from "./defrag";
 import { streamDigest } from "./digest";
 import { extractStreamPiece } from "./extract";
 import { streamOf } from "./layout";
-import { streamCopy, streamFreeSome, streamLength, streamUsage } from "./mod";
+import { streamCopy, streamFreeSome, streamUsage } from "./mod";
 import {
   pagedStreamBulkLoad,
   pagedStreamCopy,
@@ -29,22 +29,17 @@ import { decodeRest, decodeStream } from "./rdb_decode";
 import { encodeRest, encodeStream, encodeStreamPiece, olderStreamType, streamForm } from "./rdb_encode";
 import { writeStream } from "./rewrite";
 import { addStreamKernels } from "./lane";
+import { lengthOf } from "./stream";
 import { TYPE_STREAM } from "./tag";
-
-// @ts-ignore: decorator
-@inline
-function streamIn(encoding: u32, value: u32): u32 {
-  return encoding == ENCODING_PAGED ? pagedRest(value) : value;
-}
 
 @unmanaged
 export class StreamOperations {
   length(encoding: u32, value: u32): u32 {
-    return streamLength(encoding, streamIn(encoding, value));
+    return <u32>lengthOf(restOf(encoding, value));
   }
 
   memory(encoding: u32, value: u32): f64 {
-    const bytes = streamUsage(encoding, streamIn(encoding, value));
+    const bytes = streamUsage(encoding, restOf(encoding, value));
     return encoding == ENCODING_PAGED ? bytes + pagedUsage(value) : bytes;
   }
 
@@ -88,7 +83,7 @@ function saveAux(entry: u32, rdbType: u32): void {
 }
 
 function loadAux(encoding: u32, value: u32): void {
-  takeConsumerTimes(streamIn(encoding, value));
+  takeConsumerTimes(restOf(encoding, value));
 }
 
 export function registerStream(): void {

@@ -174,19 +174,11 @@ function readPack(stream: u32): void {
   if (!readString()) return;
   const lp = takeListpack(PROBLEM_STREAM_LISTPACK, SLACK_BYTES);
   if (lp == 0) return;
-  if (lpCount(lp) == 0) {
-    refuse(lp, PROBLEM_STREAM_EMPTY);
-    return;
-  }
-  if (!isStreamPack(lp, ms, seq)) {
-    refuse(lp, PROBLEM_STREAM_LISTPACK);
-    return;
-  }
+  if (lpCount(lp) == 0) problemNote(PROBLEM_STREAM_EMPTY);
+  else if (!isStreamPack(lp, ms, seq)) problemNote(PROBLEM_STREAM_LISTPACK);
   // Its entries count from its ID: if those are in order, so are the IDs.
-  if (idFind(stream, ms, seq) != 0) {
-    refuse(lp, PROBLEM_STREAM_REPEATED);
-    return;
-  }
+  else if (idFind(stream, ms, seq) != 0) problemNote(PROBLEM_STREAM_REPEATED);
+  if (problem != 0) return free(lp);
   const node = addPack(stream, lp, ms, seq);
   if (node != 0 && liveSeen != liveStated) {
     // There is room: deleting entries changes the counters, too.

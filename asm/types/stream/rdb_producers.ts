@@ -2,7 +2,8 @@
  * Producers of a stream as they stand behind its groups in the forms of Redis 8.6 and
  * later: how long, and how many, additions are known, each of them, and figures.
  */
-import { alloc, free } from "../../base/memory";
+import { allocCopy } from "../../base/blocks";
+import { free } from "../../base/memory";
 import { nameLength, namePtr } from "./groups";
 import {
   idCount,
@@ -22,6 +23,7 @@ import {
   PRODUCERS_ADDED,
   PRODUCERS_DUPLICATES,
   PRODUCERS_MAX,
+  PRODUCERS_SECONDS,
   producersCount,
   producersNeed,
   producersOf,
@@ -55,9 +57,8 @@ function readProducer(producers: u32): void {
   if (!readString()) return;
   // Strings that are read stay no longer than two others.
   const nameBytes = textLength;
-  const name = alloc(nameBytes);
+  const name = allocCopy(textPtr, nameBytes);
   if (name == 0) return problemNote(PROBLEM_MEMORY);
-  memory.copy(name, textPtr, nameBytes);
   readAdditions(producers, name, nameBytes);
   free(name);
 }
@@ -105,7 +106,7 @@ export function readProducers(stream: u32): void {
   if (count != 0 || !isUsual) {
     producers = producersNeed(stream);
     if (producers == 0) return problemNote(PROBLEM_MEMORY);
-    store<u32>(producers, <u32>seconds);
+    store<u32>(producers, <u32>seconds, PRODUCERS_SECONDS);
     store<u32>(producers, <u32>most, PRODUCERS_MAX);
   }
   for (let i: u64 = 0; i < count && problem == 0; i++) readProducer(producers);

@@ -1,5 +1,5 @@
 /** Streams as commands: entries, what the stream remembers, groups and consumers. */
-import { elementBytes, LP_HEADER_BYTES } from "../../structures/listpack";
+import { LP_END, LP_HEADER_BYTES } from "../../structures/listpack";
 import { groupsOf, listAt, nameLength, namePtr } from "./groups";
 import { idFirst, idNext, thingMs, thingSeq } from "../../structures/id_tree";
 import {
@@ -17,7 +17,7 @@ import {
   STREAM_LAST,
   STREAM_LENGTH,
 } from "./layout";
-import { nodeListpack } from "./node";
+import { nodeListpack, skip } from "./node";
 import { producersOf } from "./producers";
 import { SAVING_VIEW, sealedAt, sealedCount, sealedNext } from "./sealed";
 import {
@@ -34,14 +34,6 @@ import { goOnAt, goOnUnlessZero, part, partAndPlace, PIECE, place } from "../../
 import { writeProducers } from "./rewrite_producers";
 import { SECTIONS_BESIDE_CONSUMERS, sectionsWrite, sectionTakes } from "./sections";
 import { givenBackAt, givenBackNext, pendingAt, pendingCount, pendingNext, pendingPlace } from "./pending";
-
-const END: u8 = 0xff;
-
-// @ts-ignore: decorator
-@inline
-function skip(p: u32): u32 {
-  return p + elementBytes(p);
-}
 
 function bulkIdAt(at: u32): void {
   bulkId(load<u64>(at), load<u64>(at, 8));
@@ -149,7 +141,7 @@ function writeNode(entry: u32, ms: u64, seq: u64, lp: u32): void {
   p = master;
   for (let i: u32 = 0; i < masterCount; i++) p = skip(p);
   p = skip(p);
-  while (load<u8>(p) != END) {
+  while (load<u8>(p) != LP_END) {
     const flags = <u32>integerAt(p);
     p = skip(p);
     const entryMs = ms + <u64>integerAt(p);

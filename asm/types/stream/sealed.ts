@@ -32,7 +32,7 @@ import { pagedTree, TREE_COUNTED, TREE_KEY_64, treeLength } from "../../paged/la
 import { treeRemove, treeRemoveRange } from "../../paged/remove";
 import { treeInit } from "../../paged/value";
 import { thingMs, thingSeq } from "../../structures/id_tree";
-import { LP_HEADER_BYTES, lpBytes } from "../../structures/listpack";
+import { LP_END, LP_HEADER_BYTES, lpBytes } from "../../structures/listpack";
 import { integerBytes, putInteger } from "./encode";
 import { idCompare, NODE_BYTES, NODE_LISTPACK, NODE_TREE, pagesOf } from "./layout";
 import { nodeCount, nodeDeleted, nodeListpack, skip } from "./node";
@@ -41,7 +41,6 @@ const LISTPACKS: u32 = 0;
 const COUNTS: u32 = 1;
 const NAME_BYTES: u32 = 8;
 const COUNT_BYTES: u32 = 4;
-const END: u8 = 0xff;
 
 export const VIEW_BYTES: u32 = NODE_BYTES + CURSOR_BYTES;
 
@@ -90,7 +89,7 @@ function show(view: u32, isOnRecord: bool): u32 {
   const length = cursorValueLength(cursor);
   const isValid = view == COUNT_VIEW
     ? length == COUNT_BYTES
-    : length > LP_HEADER_BYTES && lpBytes(value) == length && load<u8>(value + length - 1) == END;
+    : length > LP_HEADER_BYTES && lpBytes(value) == length && load<u8>(value + length - 1) == LP_END;
   if (!isValid || cursorNameLength(cursor) != NAME_BYTES) hostPageFailed(PAGE_CORRUPT);
   store<u64>(view, cursorNumber(cursor));
   store<u64>(view, bswap<u64>(load<u64>(cursorName(cursor))), 8);

@@ -5,7 +5,7 @@
  * Everything here either happens whole or, when memory runs out, not at all;
  * only while an undo log is open may it stop half-way. Changing a sealed node needs one.
  */
-import { alloc } from "../../base/memory";
+import { allocZeroed } from "../../base/blocks";
 import { put64, undoReserve } from "../../keyspace/undo";
 import { hostPageFailed, PAGE_CORRUPT } from "../../paged/host";
 import {
@@ -57,9 +57,7 @@ export function lengthOf(stream: u32): u64 {
 
 /** An empty stream; 0 when out of memory. */
 export function streamNew(): u32 {
-  const stream = alloc(STREAM_BYTES);
-  if (stream != 0) memory.fill(stream, 0, STREAM_BYTES);
-  return stream;
+  return allocZeroed(STREAM_BYTES);
 }
 
 /** Sets one of the stream's IDs. */

@@ -1,10 +1,10 @@
 /**
  * The primitives of the `TS.*` commands. Those that change a series need an open undo log,
- * and throw when out of memory. A write ends with `tsTouch` or `tsTouchSamples`. A
+ * and throw when out of memory. A write ends with `touched` or `tsTouchSamples`. A
  * `destination` is the entry that a rule writes to, or 0 if its link is broken.
  */
 import { entryEncoding, valuePtr } from "../../keyspace/entry";
-import { touched, touchedElements } from "../../keyspace/touched";
+import { touchedElements } from "../../keyspace/touched";
 import { CURSOR_BYTES } from "../../paged/cursor";
 import { entryOperations } from "../table";
 import { hasInput, NO_TIME } from "./accumulator";
@@ -39,11 +39,7 @@ function seriesOrNull(entry: u32): Series | null {
   return entry == 0 ? null : seriesOf(entry);
 }
 
-export function tsTouch(db: u32, entry: u32): void {
-  touched(db, entry, 1);
-}
-
-/** `tsTouch` after a change to samples alone, which the label index need not hear of. */
+/** `touched` after a change to samples alone, which the label index need not hear of. */
 export function tsTouchSamples(db: u32, entry: u32): void {
   touchedElements(db, entry, 1);
 }

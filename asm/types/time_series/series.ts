@@ -1,4 +1,5 @@
 /** Time series as a whole: creating, copying, measuring and freeing them. No undo records are made. */
+import { allocZeroed } from "../../base/blocks";
 import { alloc, free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { idFirst, idNext, idTakeLast, idUsage } from "../../structures/id_tree";
@@ -28,9 +29,8 @@ export function timeSeriesTotal(): u32 {
 
 /** An empty series whose settings are all zero; null when out of memory. */
 export function seriesNew(): Series | null {
-  const block = alloc(SERIES_BYTES);
+  const block = allocZeroed(SERIES_BYTES);
   if (block == 0) return null;
-  memory.fill(block, 0, SERIES_BYTES);
   total++;
   return changetype<Series>(block);
 }

@@ -1,5 +1,5 @@
 /** The primitives of the `TOPK.*` commands. */
-import { dirtyAdd, touched } from "../../keyspace/touched";
+import { dirtyAdd } from "../../keyspace/touched";
 import { undoFree } from "../../keyspace/undo";
 import { flatPagesFor } from "../../paged/flat";
 import { argLength, argPtr } from "../../resp/frame";
@@ -23,14 +23,9 @@ export function topKBytes(k: u32, width: u32, depth: u32): f64 {
   return <f64>bytesFor(k, width, depth);
 }
 
-/** Counts the item at an argument. Returns TOP_K_*, or an item for `topKItemFree`. `topKTouch` must follow. */
+/** Counts the item at an argument. Returns TOP_K_*, or an item for `topKItemFree`. `touched` must follow. */
 export function topKAdd(entry: u32, argument: u32, increment: u32): u32 {
   return sketchAdd(topKOf(entry), argPtr(argument), argLength(argument), increment);
-}
-
-/** Reports a write to a sketch. */
-export function topKTouch(db: u32, entry: u32): void {
-  touched(db, entry, 1);
 }
 
 /** Frees the item that the last addition expelled. */

@@ -1,4 +1,5 @@
 /** Building a sketch, counting items in it and looking them up. */
+import { allocZeroed } from "../../base/blocks";
 import { alloc, free, usableSize } from "../../base/memory";
 import { murmurHash2 } from "../../base/murmur";
 import { put32, put64, UNDO_FRESH, undoOpen, undoRecord, undoReserve } from "../../keyspace/undo";
@@ -23,9 +24,8 @@ export function topKTotal(): u32 {
 /** An empty sketch with dimensions within the limits, for a head or 0; null when out of memory. */
 export function sketchNew(k: u32, width: u32, depth: u32, decay: f64, pages: u32): TopK | null {
   const bytes = bytesFor(k, width, pages == 0 ? depth : 0);
-  const block = alloc(bytes);
+  const block = allocZeroed(bytes);
   if (block == 0) return null;
-  memory.fill(block, 0, bytes);
   const sketch = changetype<TopK>(block);
   sketch.k = k;
   sketch.width = width;

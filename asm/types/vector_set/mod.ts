@@ -1,5 +1,6 @@
 /** Values of type vectorset: what values of every type have to offer (types/table.ts). */
-import { alloc, free, usableSize } from "../../base/memory";
+import { allocCopy } from "../../base/blocks";
+import { free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
 import { leafAfter, leafElement, nodeCount, treeBytes, treeFirst, treeFreeInner } from "../../structures/btree";
 import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
@@ -46,21 +47,14 @@ function sizeOf(block: u32): u32 {
 
 // -------------------------------------------------------------------- copying
 
-/** A block with the same bytes; 0 when out of memory. */
-function copyBlock(block: u32, bytes: u32): u32 {
-  const copy = alloc(bytes);
-  if (copy != 0) memory.copy(copy, block, bytes);
-  return copy;
-}
-
 /** The copy's node has an element and attributes of its own; false when out of memory. */
 function copyElement(element: u32, copy: u32): bool {
-  const own = copyBlock(element, usableSize(element));
+  const own = allocCopy(element, usableSize(element));
   if (own == 0) return false;
   nodeAt(graphOf(copy), load<u32>(element)).item = own;
   const attributes = load<u32>(element, ELEMENT_ATTRIBUTES);
   if (attributes != 0) {
-    const block = copyBlock(attributes, 4 + load<u32>(attributes));
+    const block = allocCopy(attributes, 4 + load<u32>(attributes));
     store<u32>(own, block, ELEMENT_ATTRIBUTES);
     if (block == 0) return false;
   }
@@ -82,7 +76,7 @@ function copyElements(set: u32, copy: u32): bool {
 function copyMatrix(set: u32, copy: u32): bool {
   const matrix = load<u32>(set, SET_MATRIX);
   if (matrix == 0) return true;
-  const block = copyBlock(matrix, usableSize(matrix));
+  const block = allocCopy(matrix, usableSize(matrix));
   store<u32>(copy, block, SET_MATRIX);
   return block != 0;
 }

@@ -5,7 +5,7 @@
  * Redis, and AiKv up to 0.6.0, write it whole; the latter states its length modulo 2^32.
  * The loader of files checks and skips such a matrix piece by piece (src/persistence/rdb/load.ts).
  */
-import { alloc } from "../../base/memory";
+import { allocCopy } from "../../base/blocks";
 import { at, inputPause, inputResume, read32, readLength, textLength, textPtr } from "../../rdb/input";
 import { MODULE_STRING } from "../../rdb/layout";
 import { moduleId } from "../../rdb/module_id";
@@ -82,9 +82,8 @@ export function takeMatrix(set: u32): void {
   const usual = usualCount(textPtr, textLength >> 2, columns, 0);
   if (usual == textLength >> 2) return;
   if (usual >= SAMPLE_ENTRIES && isLong(rows, columns)) return problemNote(PROBLEM_VECTORS);
-  const matrix = alloc(textLength);
+  const matrix = allocCopy(textPtr, textLength);
   if (matrix == 0) return problemNote(PROBLEM_MEMORY);
-  memory.copy(matrix, textPtr, textLength);
   store<u32>(set, matrix, SET_MATRIX);
 }
 

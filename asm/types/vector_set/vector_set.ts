@@ -1,5 +1,6 @@
 /** Making a vector set, finding, adding and removing its elements. */
-import { alloc, free } from "../../base/memory";
+import { allocZeroed } from "../../base/blocks";
+import { free } from "../../base/memory";
 import { xxh64 } from "../../base/xxh64";
 import { put32, put64, undoAlloc, undoFree, undoReserve } from "../../keyspace/undo";
 import { TREE_RECORDS, treeNew } from "../../structures/btree";
@@ -58,9 +59,8 @@ export function setNew(
   input: u32,
   pages: u32,
 ): u32 {
-  const set = alloc(SET_BYTES);
+  const set = allocZeroed(SET_BYTES);
   if (set == 0) return 0;
-  memory.fill(set, 0, SET_BYTES);
   store<u32>(set, input, SET_INPUT);
   store<u32>(set, ++lastUid, SET_UID);
   const names = pages == 0 ? treeNew() : 0;

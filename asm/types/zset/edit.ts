@@ -15,7 +15,6 @@ import {
   largeAdd,
   largeAddHashed,
   largeFind,
-  largeLength,
   largeNew,
   largeRemove,
   largeRemoveRange,
@@ -23,7 +22,7 @@ import {
   lastHash,
 } from "./large";
 import { belongsSmall, zsetEntriesMax } from "./limits";
-import { largeFrom } from "./mod";
+import { largeFrom, zsetLength } from "./mod";
 import {
   pagedAdd,
   pagedFind,
@@ -93,11 +92,7 @@ export function isPaged(entry: u32): bool {
 // @ts-ignore: decorator
 @inline
 export function zsetCount(entry: u32): u32 {
-  return isSmall(entry)
-    ? smallLength(valuePtr(entry))
-    : isPaged(entry)
-    ? pagedLength(valuePtr(entry))
-    : largeLength(valuePtr(entry));
+  return zsetLength(entryEncoding(entry), valuePtr(entry));
 }
 
 /** Whether a member is there; its score is in `foundScore`. */

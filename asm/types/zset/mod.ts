@@ -2,15 +2,9 @@
 import { free, resize, usableSize } from "../../base/memory";
 import { ENCODING_LISTPACK, ENCODING_PAGED } from "../../keyspace/entry";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { pagedCopy, pagedFreeSome, pagedUsage } from "../../paged/value";
+import { pagedCopy } from "../../paged/value";
 import { LP_BYTES_MAX, LP_END, LP_HEADER_BYTES, lpCopy, lpNew, lpPrepare, lpPut, lpPutHeader } from "../../structures/listpack";
-import {
-  largeAdd,
-  largeFreeSome,
-  largeLength,
-  largeNew,
-  largeUsage,
-} from "./large";
+import { largeAdd, largeFreeSome, largeLength, largeNew } from "./large";
 import { pagedLength } from "./paged";
 import { scoreText, scoreTextPtr } from "./score";
 import { smallLength } from "./small";
@@ -20,17 +14,11 @@ import { walkFrom, walkLength, walkNext, walkPtr, walkScore } from "./walk";
 const FREE_STEP: u32 = 1024;
 
 /** Elements of the value. */
+// @ts-ignore: decorator
+@inline
 export function zsetLength(encoding: u32, ptr: u32): u32 {
-  if (encoding == ENCODING_PAGED) return pagedLength(ptr);
-  return encoding == ENCODING_LISTPACK ? smallLength(ptr) : largeLength(ptr);
-}
-
-/** Bytes of all blocks of the value. */
-export function zsetUsage(encoding: u32, ptr: u32): f64 {
-  if (encoding == ENCODING_PAGED) return pagedUsage(ptr);
-  return encoding == ENCODING_LISTPACK
-    ? <f64>usableSize(ptr)
-    : largeUsage(ptr);
+  if (encoding == ENCODING_LISTPACK) return smallLength(ptr);
+  return encoding == ENCODING_PAGED ? pagedLength(ptr) : largeLength(ptr);
 }
 
 /** A deep copy; 0 when out of memory. */
@@ -43,14 +31,6 @@ export function zsetCopy(encoding: u32, ptr: u32): u32 {
     : largeFrom(encoding, ptr, largeLength(ptr));
   undoResume(wasOpen);
   return copy;
-}
-
-/** Frees about `limit` elements; true while more remain. */
-export function zsetFreeSome(encoding: u32, ptr: u32, limit: u32): bool {
-  if (encoding == ENCODING_PAGED) return pagedFreeSome(ptr, limit);
-  if (encoding != ENCODING_LISTPACK) return largeFreeSome(ptr, limit);
-  free(ptr);
-  return false;
 }
 
 /** A large set with the elements of another; 0 when out of memory. */

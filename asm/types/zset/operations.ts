@@ -1,13 +1,10 @@
 /** The operations of sorted sets (types/table.ts). */
+import { free, usableSize } from "../../base/memory";
 import { sortAdd } from "../../commands/sort";
-import {
-  ENCODING_LISTPACK,
-  entryEncoding,
-  entryIsPaged,
-  valuePtr,
-} from "../../keyspace/entry";
+import { ENCODING_LISTPACK, ENCODING_PAGED, entryEncoding, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { BulkLoad } from "../../paged/bulk_load";
 import { pagedOperations } from "../../paged/operations";
+import { pagedFreeSome, pagedUsage } from "../../paged/value";
 import {
   RDB_ZSET,
   RDB_ZSET_2,
@@ -22,8 +19,8 @@ import { zsetDigest } from "./digest";
 import { addGeoKernels } from "./geo/lane";
 import { addMemberKernels } from "./lane";
 import { addRangeKernels } from "./lane_range";
-import { largeDict, largeWeight } from "./large";
-import { zsetCopy, zsetFreeSome, zsetLength, zsetUsage } from "./mod";
+import { largeDict, largeFreeSome, largeUsage, largeWeight } from "./large";
+import { zsetCopy, zsetLength } from "./mod";
 import { pagedCreate, pagedProbe } from "./paged";
 import { pagedBulkLoad } from "./paged_fill";
 import { pagedRewrite, pagedSave, pagedSavePiece } from "./paged_save";
@@ -40,7 +37,10 @@ export class ZsetOperations {
   }
 
   memory(encoding: u32, value: u32): f64 {
-    return zsetUsage(encoding, value);
+    if (encoding == ENCODING_PAGED) return pagedUsage(value);
+    return encoding == ENCODING_LISTPACK
+      ? <f64>usableSize(value)
+      : largeUsage(value);
   }
 
   copy(encoding: u32, value: u32): u32 {
@@ -48,7 +48,10 @@ export class ZsetOperations {
   }
 
   freeSome(encoding: u32, value: u32, limit: u32): bool {
-    return zsetFreeSome(encoding, value, limit);
+    if (encoding == ENCODING_PAGED) return pagedFreeSome(value, limit);
+    if (encoding != ENCODING_LISTPACK) return largeFreeSome(value, limit);
+    free(value);
+    return false;
   }
 
   rdbType(entry: u32): u32 {

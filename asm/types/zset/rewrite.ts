@@ -14,20 +14,14 @@ import {
   nodeCount as leafCount,
   treeFirst,
 } from "../../structures/btree";
-import {
-  elementBytes,
-  LP_HEADER_BYTES,
-  lpCount,
-} from "../../structures/listpack";
+import { elementBytes, LP_END, LP_HEADER_BYTES, lpCount } from "../../structures/listpack";
 import { elementMember, elementMemberLength, largeRoot } from "./large";
-
-const END: u8 = 0xff;
 
 export function writeScored(encoding: u32, ptr: u32): bool {
   if (encoding == ENCODING_LISTPACK) {
     items(lpCount(ptr) >> 1);
     let member = ptr + LP_HEADER_BYTES;
-    while (load<u8>(member) != END) {
+    while (load<u8>(member) != LP_END) {
       const score = member + elementBytes(member);
       item("ZADD", 2);
       bulkElement(score);

@@ -56,8 +56,7 @@ export function scoreAt(at: u32): f64 {
 /** Where the member stands, 0 if it is not there. */
 export function smallFind(lp: u32, ptr: u32, length: u32): u32 {
   lpPrefetch(lp);
-  const first = lpFirst(lp);
-  return first == 0 ? 0 : lpFind(lp, first, ptr, length, 1);
+  return lpFind(lp, lpFirst(lp), ptr, length, 1);
 }
 
 /** Order of the member at an element and another one. */

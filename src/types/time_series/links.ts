@@ -124,12 +124,12 @@ export function renameSeries(
   allOrNone(call, () => {
     if (source !== undefined && survives(source)) {
       x.tsSetRuleDestination(source.rule, key, length);
-      x.tsTouch(db, source.other);
+      x.touched(db, source.other, 1);
     } else x.tsSetSource(entry, 0, 0);
     for (const link of destinations) {
       if (survives(link)) {
         x.tsSetSource(link.other, key, length);
-        x.tsTouch(db, link.other);
+        x.touched(db, link.other, 1);
       } else x.tsRemoveRule(entry, link.rule);
     }
     moved = moveInCore();

@@ -1,11 +1,11 @@
 /** Hash commands that would cost their handlers several calls, and their replies. */
 import { globMatch } from "../../../base/glob";
-import { alloc, free } from "../../../base/memory";
-import { dictRandom } from "../../../structures/dict/dict_random";
+import { free } from "../../../base/memory";
+import { dropEntry } from "../../../keyspace/keyspace";
+import { dictDrawDistinct, dictRandom } from "../../../structures/dict/dict_random";
 import { dictScanSome, emittedReset } from "../../../structures/dict/dict_scan";
 import {
   ENCODING_HASHTABLE,
-  ENCODING_LISTPACK,
   ENCODING_PAGED,
   entryEncoding,
   entryIsPaged,
@@ -33,7 +33,7 @@ import {
   hashFieldExpiry,
   hashFind,
   hashFoundView,
-  hashPutOrAbandon,
+  hashPut,
   hashSum,
   hashTake,
   stepOf,
@@ -44,7 +44,6 @@ import {
 import { areNewNames } from "../../new_names";
 import { hashNextExpiry } from "../mod";
 import { lpBytes, lpSeek } from "../../../structures/listpack";
-import { EXPIRY_STEP, PLAIN_STEP } from "../pack";
 import { tableDict } from "../../../structures/field_table/table";
 import {
   nameLength,
@@ -101,18 +100,11 @@ export function hashSetPairs(
   let created: i32 = 0;
   const end = first + (count << 1);
   for (let i = first; i < end; i += 2) {
-    const result = hashPutOrAbandon(
-      db,
-      entry,
-      old,
-      argPtr(i),
-      argLength(i),
-      argPtr(i + 1),
-      argLength(i + 1),
-      keepExpiry,
-      areNew,
-    );
-    if (result < 0) return -1;
+    const result = hashPut(db, entry, argPtr(i), argLength(i), argPtr(i + 1), argLength(i + 1), keepExpiry, areNew);
+    if (result < 0) {
+      if (old == 0) dropEntry(db, entry);
+      return -1;
+    }
     created += result;
   }
   touched(db, entry, count);
@@ -235,8 +227,7 @@ function randomField(entry: u32): u32 {
   const value = valuePtr(entry);
   if (encoding == ENCODING_HASHTABLE) return dictRandom(tableDict(value));
   if (encoding == ENCODING_PAGED) return pagedRandom(value);
-  const step = encoding == ENCODING_LISTPACK ? PLAIN_STEP : EXPIRY_STEP;
-  return lpSeek(value, <i32>(random32() % hashCount(entry) * step));
+  return lpSeek(value, <i32>(random32() % hashCount(entry) * stepOf(encoding)));
 }
 
 /** One field, with its value if asked for: as a pair of its own in RESP3. */
@@ -299,26 +290,11 @@ export function hashRandomDistinct(
   return true;
 }
 
-/** A few different fields of many: draws, and remembers what it has drawn. */
+/** A few different fields of many. */
 function replyFew(entry: u32, count: u32, withValues: bool): bool {
-  let places: u32 = 4;
-  while (places < count << 1) places <<= 1;
-  const drawn = alloc(places << 2);
+  const drawn = dictDrawDistinct(tableDict(valuePtr(entry)), count);
   if (drawn == 0) return false;
-  memory.fill(drawn, 0, places << 2);
-  while (count > 0) {
-    const element = dictRandom(tableDict(valuePtr(entry)));
-    let place = element * 0x9e3779b1 >> clz(places) + 1;
-    let seen = load<u32>(drawn + (place << 2));
-    while (seen != 0 && seen != element) {
-      place = place + 1 & places - 1;
-      seen = load<u32>(drawn + (place << 2));
-    }
-    if (seen != 0) continue;
-    store<u32>(drawn + (place << 2), element);
-    replyPair(entry, element, withValues);
-    count--;
-  }
+  for (let i: u32 = 0; i < count; i++) replyPair(entry, load<u32>(drawn + (i << 2)), withValues);
   free(drawn);
   return true;
 }

@@ -11,8 +11,8 @@ import {
   lpNext,
   lpPrev,
   lpPtr,
-  lpSeek,
 } from "../../../structures/listpack";
+import { listRead } from "../figures";
 import { listOf } from "../forms";
 import { listLengthOf } from "../list";
 import {
@@ -26,8 +26,7 @@ import {
   nodeUnview,
   nodeView,
 } from "../node";
-import { elementEquals, elementLength, elementPtr, elementSeek, elementStep } from "../paged";
-import { listSeek, seekNode, seekOffset } from "../quicklist";
+import { elementEquals, elementSeek, elementStep } from "../paged";
 import {
   replyBulk,
   replyBulkI64,
@@ -37,18 +36,21 @@ import {
   replyNull,
 } from "../../../resp/reply";
 
-// @ts-ignore: decorator
-@inline
-function replyElement(p: u32): void {
-  if (lpGet(p)) replyBulkI64(lpInt);
-  else replyBulk(lpPtr, lpLength);
-}
+/** The reader (`listRead`) that replies. */
+@unmanaged
+class Replier {
+  @inline
+  text(ptr: u32, length: u32): bool {
+    replyBulk(ptr, length);
+    return true;
+  }
 
-function replyPaged(entry: u32, start: u32, count: u32, backwards: bool): bool {
-  elementSeek(entry, start);
-  do replyBulk(elementPtr(), elementLength());
-  while (--count != 0 && elementStep(backwards));
-  return true;
+  @inline
+  element(p: u32): bool {
+    if (lpGet(p)) replyBulkI64(lpInt);
+    else replyBulk(lpPtr, lpLength);
+    return true;
+  }
 }
 
 /**
@@ -61,30 +63,7 @@ export function listReply(
   count: u32,
   backwards: bool,
 ): bool {
-  if (count == 0) return true;
-  if (entryIsPaged(entry)) return replyPaged(entry, start, count, backwards);
-  listSeek(listOf(entry), start);
-  let node = seekNode;
-  let offset = seekOffset;
-  while (count != 0) {
-    const data = nodeView(node);
-    if (data == 0) return false;
-    if (nodeIsPlain(node)) {
-      replyBulk(data, nodeBytes(node));
-      count--;
-    } else {
-      let p = lpSeek(data, <i32>offset);
-      while (p != 0 && count != 0) {
-        replyElement(p);
-        count--;
-        p = backwards ? lpPrev(data, p) : lpNext(data, p);
-      }
-    }
-    nodeUnview(node, data);
-    node = backwards ? nodePrev(node) : nodeNext(node);
-    if (node != 0) offset = backwards ? nodeCount(node) - 1 : 0;
-  }
-  return true;
+  return listRead<Replier>(entry, start, count, backwards);
 }
 
 // ------------------------------------------------------------------------ LPOS

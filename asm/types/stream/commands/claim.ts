@@ -1,8 +1,8 @@
 /** XCLAIM, XAUTOCLAIM and XPENDING. Times are those of the turn. */
 import {
+  BUFFER_BYTES,
   bufferData,
   bufferLength,
-  bufferNew,
   bufferReserve,
   bufferReset,
   bufferTake,
@@ -38,14 +38,8 @@ import {
   consumerAttempt,
   consumerIsNew,
 } from "./groups";
-import {
-  effectAck,
-  effectActive,
-  effectClaim,
-  effectConsumer,
-  effectGroupId,
-} from "./effects";
-import { END, ID, idParse, replyId, replyIdAt, START } from "./ids";
+import { effectAck, effectActive, effectClaim, effectConsumer, effectGroupId, effectsAbout } from "./effects";
+import { END, ID, idParse, idSet, replyId, replyIdAt, START } from "./ids";
 import { replyEntry } from "./reply";
 import {
   deliveredAgain,
@@ -77,14 +71,13 @@ const ATTEMPTS: f64 = 10;
 
 /** The consumer that claims. */
 let claimant: u32 = 0;
-let isClaimantNew: bool = false;
 let retryCount: i64 = -1;
 let deliveryMs: i64 = 0;
 let isJustId: bool = false;
 
 /** Whether the last claim has made its consumer. */
 export function streamClaimantIsNew(): bool {
-  return isClaimantNew;
+  return consumerIsNew;
 }
 
 /** When the claimant acts: now; in a log that is replayed, when it did. */
@@ -95,21 +88,15 @@ function claimMs(): i64 {
 /** Finds or makes the consumer that claims, also if there will be nothing to claim. */
 function findClaimant(group: u32): bool {
   claimant = consumerAttempt(group, CONSUMER_ARGUMENT, claimMs());
-  if (claimant == 0) return false;
-  isClaimantNew = consumerIsNew;
-  return true;
+  return claimant != 0;
 }
 
 /** After a claim: a log knows of a new consumer only by what it has claimed. */
-function noteClaimed(db: u32, hasClaimed: bool): void {
+function noteClaimed(hasClaimed: bool): void {
   if (hasClaimed) {
     consumerActive(claimant, claimMs());
-    if (deliveryMs != claimMs()) {
-      effectActive(db, KEY_ARGUMENT, GROUP_ARGUMENT, claimant);
-    }
-  } else if (isClaimantNew) {
-    effectConsumer(db, KEY_ARGUMENT, GROUP_ARGUMENT, claimant);
-  }
+    if (deliveryMs != claimMs()) effectActive(claimant);
+  } else if (consumerIsNew) effectConsumer(claimant);
 }
 
 /**
@@ -139,17 +126,9 @@ function claim(group: u32, pending: u32): u32 {
 }
 
 /** The entry is not in the stream any more, and so is not pending either. */
-function forget(
-  db: u32,
-  group: u32,
-  pending: u32,
-  idArgument: u32,
-): bool {
-  if (pendingConsumer(pending) == 0) {
-    effectAck(db, KEY_ARGUMENT, GROUP_ARGUMENT, pending);
-  } else {
-    effectClaim(db, KEY_ARGUMENT, GROUP_ARGUMENT, group, pending, idArgument);
-  }
+function forget(group: u32, pending: u32, idArgument: u32): bool {
+  if (pendingConsumer(pending) == 0) effectAck(pending);
+  else effectClaim(group, pending, idArgument);
   dirtyAdd(1);
   return pendingRemove(group, pending);
 }
@@ -176,6 +155,7 @@ export function streamClaim(
   justId: bool,
 ): bool {
   deliveryMs = timeMs;
+  effectsAbout(db, KEY_ARGUMENT, GROUP_ARGUMENT);
   if (!findClaimant(group)) return false;
   retryCount = retries;
   isJustId = justId;
@@ -197,7 +177,7 @@ export function streamClaim(
       if (pending == 0) continue;
       // XACK, which goes out for an entry of nobody's, does not move the group.
       if (pendingConsumer(pending) != 0) isMoved = false;
-      if (!forget(db, group, pending, i)) return false;
+      if (!forget(group, pending, i)) return false;
       continue;
     }
     if (pending == 0 && !force) continue;
@@ -209,19 +189,19 @@ export function streamClaim(
       break;
     }
     claimed++;
-    effectClaim(db, KEY_ARGUMENT, GROUP_ARGUMENT, group, pending, i);
+    effectClaim(group, pending, i);
     isMoved = false;
     dirtyAdd(1);
   }
   if (isMoved) {
-    effectGroupId(db, KEY_ARGUMENT, GROUP_ARGUMENT, group);
+    effectGroupId(group);
     dirtyAdd(1);
   }
-  noteClaimed(db, claimed != 0);
+  noteClaimed(claimed != 0);
   if (isReplaying() && idIsZero(ID)) {
     // See effectActive.
     consumerActiveAt(claimant, deliveryMs);
-    effectActive(db, KEY_ARGUMENT, GROUP_ARGUMENT, claimant);
+    effectActive(claimant);
   }
   replyDeferredArray(header, claimed);
   return isDone;
@@ -230,14 +210,11 @@ export function streamClaim(
 // ----------------------------------------------------------------- XAUTOCLAIM
 
 /** IDs that were pending and are not in the stream any more, 16 bytes each. */
-let deletedIds: u32 = 0;
+const deletedIds: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 
 function noteDeleted(ms: u64, seq: u64): bool {
-  if (deletedIds == 0) deletedIds = bufferNew();
-  if (deletedIds == 0 || !bufferReserve(deletedIds, 16)) return false;
-  const at = bufferTake(deletedIds, 16);
-  store<u64>(at, ms);
-  store<u64>(at, seq, 8);
+  if (!bufferReserve(deletedIds, 16)) return false;
+  idSet(bufferTake(deletedIds, 16), ms, seq);
   return true;
 }
 
@@ -266,10 +243,11 @@ export function streamAutoClaim(
   justId: bool,
 ): bool {
   deliveryMs = nowMs;
+  effectsAbout(db, KEY_ARGUMENT, GROUP_ARGUMENT);
   if (!findClaimant(group)) return false;
   retryCount = -1;
   isJustId = justId;
-  if (deletedIds != 0) bufferReset(deletedIds);
+  bufferReset(deletedIds);
   replyArray(3);
   const output = outputSelected();
   const from: u32 = output == 0 ? 0 : outputLength(output);
@@ -283,24 +261,23 @@ export function streamAutoClaim(
     const seq = thingSeq(pending);
     if (!cursorFind(stream, ms, seq)) {
       if (!noteDeleted(ms, seq)) break;
-      if (!forget(db, group, pending, 0)) return false;
+      if (!forget(group, pending, 0)) return false;
       count--;
     } else if (isIdle(pending, minIdleMs)) {
-      store<u64>(ID, ms);
-      store<u64>(ID, seq, 8);
+      idSet(ID, ms, seq);
       if (claim(group, pending) == 0) {
         if (!undoOpen && claimed != 0) break;
-        noteClaimed(db, claimed != 0);
+        noteClaimed(claimed != 0);
         return false;
       }
       claimed++;
       count--;
-      effectClaim(db, KEY_ARGUMENT, GROUP_ARGUMENT, group, pending, 0);
+      effectClaim(group, pending, 0);
       dirtyAdd(1);
     }
     pending = pendingAfter(group, group, ms, seq);
   }
-  noteClaimed(db, claimed != 0);
+  noteClaimed(claimed != 0);
   replyDeferredArray(header, claimed);
   replyDeleted();
   const before: u32 = output == 0 ? 0 : outputLength(output);
@@ -311,7 +288,7 @@ export function streamAutoClaim(
 }
 
 function replyDeleted(): void {
-  const bytes: u32 = deletedIds == 0 ? 0 : bufferLength(deletedIds);
+  const bytes: u32 = bufferLength(deletedIds);
   replyArray(bytes >> 4);
   for (let i: u32 = 0; i < bytes; i += 16) {
     replyIdAt(bufferData(deletedIds) + i);

@@ -11,7 +11,6 @@ import {
 } from "../../../keyspace/effects_log";
 import { argLength, argPtr } from "../../../resp/frame";
 import { departureAt, departuresCount } from "../departures";
-import { thingMs, thingSeq } from "../../../structures/id_tree";
 import {
   CONSUMER_ACTIVE,
   GROUP_LAST,
@@ -47,18 +46,28 @@ function id(at: u32): void {
   effectArgument(TEXT, idWrite(TEXT, load<u64>(at), load<u64>(at, 8)));
 }
 
+let groupDb: u32 = 0;
+let keyIndex: u32 = 0;
+let groupIndex: u32 = 0;
+
+/** Says which group the following effects are about: its database, and the arguments with its key and name. */
+export function effectsAbout(db: u32, keyArgument: u32, groupArgument: u32): void {
+  groupDb = db;
+  keyIndex = keyArgument;
+  groupIndex = groupArgument;
+}
+
+function keyAndGroup(): void {
+  argument(keyIndex);
+  argument(groupIndex);
+}
+
 /** An entry that has no consumer is not pending any more: XACK. */
-export function effectAck(
-  db: u32,
-  keyArgument: u32,
-  groupArgument: u32,
-  pending: u32,
-): void {
+export function effectAck(pending: u32): void {
   if (!effectsRecording()) return;
-  effectBegin(db, 4);
+  effectBegin(groupDb, 4);
   word("XACK");
-  argument(keyArgument);
-  argument(groupArgument);
+  keyAndGroup();
   id(pending);
   effectEnd();
 }
@@ -68,28 +77,17 @@ export function effectAck(
  * none. `idArgument` is the argument that holds its ID as the client wrote it, 0 if
  * none does.
  */
-export function effectClaim(
-  db: u32,
-  keyArgument: u32,
-  groupArgument: u32,
-  group: u32,
-  pending: u32,
-  idArgument: u32,
-): void {
+export function effectClaim(group: u32, pending: u32, idArgument: u32): void {
   if (!effectsRecording()) return;
   const consumer = pendingConsumer(pending);
-  effectBegin(db, 14);
+  effectBegin(groupDb, 14);
   word("XCLAIM");
-  argument(keyArgument);
-  argument(groupArgument);
+  keyAndGroup();
   if (consumer == 0) effectArgument(0, 0);
   else effectArgument(namePtr(consumer), nameLength(consumer));
   word("0");
   if (idArgument != 0) argument(idArgument);
-  else {
-    const length = idWrite(TEXT, thingMs(pending), thingSeq(pending));
-    effectArgument(TEXT, length);
-  }
+  else id(pending);
   word("TIME");
   integer(load<i64>(pending, PENDING_TIME));
   word("RETRYCOUNT");
@@ -105,17 +103,11 @@ export function effectClaim(
  * When the consumer was given something last, where other effects do not tell: XCLAIM
  * of 0-0, which is no entry's ID. To Redis it changes nothing.
  */
-export function effectActive(
-  db: u32,
-  keyArgument: u32,
-  groupArgument: u32,
-  consumer: u32,
-): void {
+export function effectActive(consumer: u32): void {
   if (!effectsRecording()) return;
-  effectBegin(db, 9);
+  effectBegin(groupDb, 9);
   word("XCLAIM");
-  argument(keyArgument);
-  argument(groupArgument);
+  keyAndGroup();
   effectArgument(namePtr(consumer), nameLength(consumer));
   word("0");
   word("0-0");
@@ -126,18 +118,12 @@ export function effectActive(
 }
 
 /** The group has read as far as it has now: XGROUP SETID. */
-export function effectGroupId(
-  db: u32,
-  keyArgument: u32,
-  groupArgument: u32,
-  group: u32,
-): void {
+export function effectGroupId(group: u32): void {
   if (!effectsRecording()) return;
-  effectBegin(db, 7);
+  effectBegin(groupDb, 7);
   word("XGROUP");
   word("SETID");
-  argument(keyArgument);
-  argument(groupArgument);
+  keyAndGroup();
   id(group + GROUP_LAST);
   word("ENTRIESREAD");
   integer(load<i64>(group, GROUP_READ));
@@ -145,18 +131,12 @@ export function effectGroupId(
 }
 
 /** A consumer is new that nothing is pending for: XGROUP CREATECONSUMER. */
-export function effectConsumer(
-  db: u32,
-  keyArgument: u32,
-  groupArgument: u32,
-  consumer: u32,
-): void {
+export function effectConsumer(consumer: u32): void {
   if (!effectsRecording()) return;
-  effectBegin(db, 5);
+  effectBegin(groupDb, 5);
   word("XGROUP");
   word("CREATECONSUMER");
-  argument(keyArgument);
-  argument(groupArgument);
+  keyAndGroup();
   effectArgument(namePtr(consumer), nameLength(consumer));
   effectEnd();
 }

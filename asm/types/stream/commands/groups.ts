@@ -36,12 +36,7 @@ import {
 } from "../layout";
 import { entriesUpTo, hasDeletedFrom } from "../stream";
 import { budgetSpend } from "./budget";
-import {
-  effectActive,
-  effectClaim,
-  effectConsumer,
-  effectGroupId,
-} from "./effects";
+import { effectActive, effectClaim, effectConsumer, effectGroupId, effectsAbout } from "./effects";
 import { ID, idParse, idSet, replyId, START } from "./ids";
 import { hasAfter, mayRead, replyDelivered, replyEntry } from "./reply";
 import {
@@ -163,7 +158,7 @@ export function consumerAttempt(
   consumerIsNew = consumer == 0;
   if (consumerIsNew) return createConsumer(group, nameArgument, atMs);
   const seenMs = laterOf(consumer + CONSUMER_SEEN, atMs);
-  return consumerSeen(consumer, seenMs, false) ? consumer : 0;
+  return consumerSeen(consumer, seenMs) ? consumer : 0;
 }
 
 /**
@@ -176,9 +171,10 @@ export function streamGroupVisit(
   keyArg: u32,
   groupArg: u32,
 ): bool {
+  effectsAbout(db, keyArg, groupArg);
   const consumer = consumerAttempt(group, groupArg + 1, nowMs);
   if (consumer == 0) return false;
-  if (consumerIsNew) effectConsumer(db, keyArg, groupArg, consumer);
+  if (consumerIsNew) effectConsumer(consumer);
   return true;
 }
 
@@ -190,7 +186,7 @@ export function streamGroupGoOnWaiting(stream: u32, names: u32, groupLength: u32
   const group = groupFind(stream, names, groupLength);
   if (group == 0 || streamGroupHasNew(stream, group)) return false;
   const consumer = consumerFind(group, names + groupLength, consumerLength);
-  return consumer != 0 && consumerSeen(consumer, nowMs, false);
+  return consumer != 0 && consumerSeen(consumer, nowMs);
 }
 
 /** The consumer was given something at `atMs`. */
@@ -224,15 +220,11 @@ function deliver(group: u32, consumer: u32): u32 {
   return pendingDeliver(group, pending, consumer, nowMs, 1) ? pending : 0;
 }
 
-let keyArgument: u32 = 0;
-let groupArgument: u32 = 0;
-
 /**
  * Replies entries that the group has not read, behind `entries` others: how many
  * there are then, -1 when out of memory.
  */
 function readNew(
-  db: u32,
   stream: u32,
   group: u32,
   consumer: u32,
@@ -267,19 +259,16 @@ function readNew(
     if (isClaiming) replyDelivered(0, 0);
     else replyEntry();
     budgetSpend(start);
-    if (!noAck) {
-      effectClaim(db, keyArgument, groupArgument, group, pending, 0);
-    }
+    if (!noAck) effectClaim(group, pending, 0);
     entries++;
   }
   // XCLAIM moves the group, but does not count what it has read.
-  if (isMoved) effectGroupId(db, keyArgument, groupArgument, group);
+  if (isMoved) effectGroupId(group);
   return entries;
 }
 
 /** Replies what is pending for the consumer behind the ID register. */
 function readHistory(
-  db: u32,
   stream: u32,
   group: u32,
   consumer: u32,
@@ -298,7 +287,7 @@ function readHistory(
       if (!pendingDeliver(group, pending, consumer, nowMs, deliveries)) {
         return false;
       }
-      effectClaim(db, keyArgument, groupArgument, group, pending, 0);
+      effectClaim(group, pending, 0);
     } else {
       // The entry has been deleted since: its ID is all there is.
       replyArray(2);
@@ -310,9 +299,7 @@ function readHistory(
     pending = pendingAfter(group, consumer, ms, seq);
   }
   // Entries that it had already were not given to it now, as XCLAIM has it.
-  if (entries != 0 && load<i64>(consumer, CONSUMER_ACTIVE) != nowMs) {
-    effectActive(db, keyArgument, groupArgument, consumer);
-  }
+  if (entries != 0 && load<i64>(consumer, CONSUMER_ACTIVE) != nowMs) effectActive(consumer);
   replyDeferredArray(header, entries);
   return true;
 }
@@ -335,34 +322,19 @@ export function streamGroupRead(
   history: bool,
   minIdleMs: i64,
 ): bool {
-  keyArgument = keyArg;
-  groupArgument = groupArg;
+  effectsAbout(db, keyArg, groupArg);
   const consumer = consumerAttempt(group, consumerArg, nowMs);
   if (consumer == 0) return false;
   // Where entries become pending, XCLAIM makes the consumer.
-  if (consumerIsNew && (noAck || history)) {
-    effectConsumer(db, keyArg, groupArg, consumer);
-  }
-  if (history) return readHistory(db, stream, group, consumer, count);
+  if (consumerIsNew && (noAck || history)) effectConsumer(consumer);
+  if (history) return readHistory(stream, group, consumer, count);
   dirtyAdd(1);
   const isClaiming = minIdleMs >= 0;
   const header = replyDeferred();
   const claimed = isClaiming
-    ? readIdle(db, stream, group, consumer, count, minIdleMs)
+    ? readIdle(stream, group, consumer, count, minIdleMs)
     : 0;
-  let entries = claimed;
-  if (entries >= 0) {
-    entries = readNew(
-      db,
-      stream,
-      group,
-      consumer,
-      count,
-      noAck,
-      isClaiming,
-      entries,
-    );
-  }
+  const entries = claimed < 0 ? claimed : readNew(stream, group, consumer, count, noAck, isClaiming, claimed);
   if (entries < 0) return false;
   // Of entries that do not become pending none is the consumer's.
   if (claimed != 0 || !noAck && entries != 0) consumerActive(consumer, nowMs);
@@ -378,7 +350,6 @@ const PASSED: u32 = <u32>memory.data(PENDING_BYTES, 8);
  * the consumer's from now on: how many, -1 when out of memory.
  */
 function readIdle(
-  db: u32,
   stream: u32,
   group: u32,
   consumer: u32,
@@ -404,7 +375,7 @@ function readIdle(
       const start = outputWritten();
       replyDelivered(idleMs, before);
       budgetSpend(start);
-      effectClaim(db, keyArgument, groupArgument, group, pending, 0);
+      effectClaim(group, pending, 0);
       entries++;
     }
     pending = deliveredAfter(group, PASSED);

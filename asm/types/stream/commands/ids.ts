@@ -3,9 +3,11 @@
  * and replying. Parsed IDs are kept in registers, 16 bytes each, so that 128-bit
  * numbers need not cross to the host.
  */
+import { bytesIndexOf } from "../../../base/bytes";
 import { looseU64, parseLooseU64 } from "../../../base/loose_number";
 import { writeU64 } from "../../../base/number";
 import { replyBulk } from "../../../resp/reply";
+import { idCompare } from "../layout";
 
 const REGISTERS: u32 = <u32>memory.data(64, 16);
 /** The ID a command is about. */
@@ -37,34 +39,29 @@ const VALID: u32 = 1;
 const OPEN: u32 = 2;
 const NO_NEIGHBOUR: u32 = 2;
 
-function setRegister(register: u32, ms: u64, seq: u64): void {
+/** Copies an ID into a register. */
+export function idSet(register: u32, ms: u64, seq: u64): void {
   store<u64>(register, ms);
   store<u64>(register, seq, 8);
 }
 
-function indexOf(ptr: u32, length: u32, byte: u32): u32 {
-  let i: u32 = 0;
-  while (i < length && <u32>load<u8>(ptr + i) != byte) i++;
-  return i;
-}
-
 function parse(register: u32, ptr: u32, length: u32, flags: u32): u32 {
   if (length > TEXT_BYTES_MAX) return INVALID;
-  length = indexOf(ptr, length, 0);
+  length = bytesIndexOf(ptr, length, 0);
   if (length == 1) {
     const only = <u32>load<u8>(ptr);
     if (only == MINUS || only == PLUS) {
       if (flags & STRICT) return INVALID;
       const edge = only == MINUS ? 0 : u64.MAX_VALUE;
-      setRegister(register, edge, edge);
+      idSet(register, edge, edge);
       return VALID;
     }
   }
-  const dash = indexOf(ptr, length, MINUS);
+  const dash = bytesIndexOf(ptr, length, MINUS);
   if (!parseLooseU64(ptr, dash)) return INVALID;
   const ms = looseU64();
   if (dash == length) {
-    setRegister(register, ms, flags & MISSING_IS_MAX ? u64.MAX_VALUE : 0);
+    idSet(register, ms, flags & MISSING_IS_MAX ? u64.MAX_VALUE : 0);
     return VALID;
   }
   const rest = length - dash - 1;
@@ -73,11 +70,11 @@ function parse(register: u32, ptr: u32, length: u32, flags: u32): u32 {
     (flags & OPEN_SEQUENCE) != 0 && rest == 1 &&
     <u32>load<u8>(sequence) == STAR
   ) {
-    setRegister(register, ms, 0);
+    idSet(register, ms, 0);
     return OPEN;
   }
   if (!parseLooseU64(sequence, rest)) return INVALID;
-  setRegister(register, ms, looseU64());
+  idSet(register, ms, looseU64());
   return VALID;
 }
 
@@ -144,11 +141,6 @@ export function idDecrement(id: u32): bool {
   return ms != 0;
 }
 
-/** Copies an ID into a register. */
-export function idSet(register: u32, ms: u64, seq: u64): void {
-  setRegister(register, ms, seq);
-}
-
 /** Whether the ID register holds 0-0. */
 export function streamIdIsZero(): bool {
   return (load<u64>(ID) | load<u64>(ID, 8)) == 0;
@@ -190,13 +182,10 @@ export function streamIdText(at: u32): u32 {
 
 /** START becomes 0-0. */
 export function streamIdClearStart(): void {
-  setRegister(START, 0, 0);
+  idSet(START, 0, 0);
 }
 
 /** Whether the ID register is below START. */
 export function streamIdIsBelowStart(): bool {
-  const ms = load<u64>(ID);
-  const startMs = load<u64>(START);
-  if (ms != startMs) return ms < startMs;
-  return load<u64>(ID, 8) < load<u64>(START, 8);
+  return idCompare(ID, load<u64>(START), load<u64>(START, 8)) < 0;
 }

@@ -52,6 +52,16 @@ import { pendingAt, pendingCount, pendingNext, pendingOwner } from "../pending";
 
 const U64_MAX: u64 = u64.MAX_VALUE;
 
+function replyFigure(name: string, value: i64): void {
+  replyText(name);
+  replyInteger(value);
+}
+
+function replyNamedId(name: string, id: u32): void {
+  replyText(name);
+  replyIdAt(id);
+}
+
 function replyName(named: u32): void {
   replyBulk(namePtr(named), nameLength(named));
 }
@@ -70,6 +80,11 @@ function commonBytes(aMs: u64, aSeq: u64, b: u32): u32 {
   const ms = aMs ^ load<u64>(b);
   if (ms != 0) return <u32>clz(ms) >> 3;
   return 8 + (<u32>clz(aSeq ^ load<u64>(b, 8)) >> 3);
+}
+
+/** The depth of the last of so many BRANCHES; 0 if there is none. */
+function deepestOf(branches: u32): u32 {
+  return branches == 0 ? 0 : load<u32>(BRANCHES + (branches - 1 << 2));
 }
 
 /** A node for the bytes between a branch (0: none above) and what is below it. */
@@ -99,21 +114,14 @@ export function radixNodes(stream: u32): u32 {
     const common: u32 = following == 0
       ? 0
       : commonBytes(ms, seq, following) + 1;
-    const top: u32 = branches == 0 ? 0 : load<u32>(BRANCHES + (branches - 1 << 2));
-    nodes += 1 + chain(max<u32>(top, common), KEY_BYTES);
+    nodes += 1 + chain(max<u32>(deepestOf(branches), common), KEY_BYTES);
     while (branches > 0) {
-      const depth = load<u32>(BRANCHES + (branches - 1 << 2));
+      const depth = deepestOf(branches);
       if (depth <= common) break;
       branches--;
-      const next: u32 = branches == 0
-        ? 0
-        : load<u32>(BRANCHES + (branches - 1 << 2));
-      nodes += 1 + chain(max<u32>(next, common), depth - 1);
+      nodes += 1 + chain(max<u32>(deepestOf(branches), common), depth - 1);
     }
-    const deepest: u32 = branches == 0
-      ? 0
-      : load<u32>(BRANCHES + (branches - 1 << 2));
-    if (common != 0 && deepest != common) {
+    if (common != 0 && deepestOf(branches) != common) {
       store<u32>(BRANCHES + (branches << 2), common);
       branches++;
     }
@@ -125,20 +133,13 @@ export function radixNodes(stream: u32): u32 {
 // ---------------------------------------------------------------- XINFO STREAM
 
 function replyHead(stream: u32): void {
-  replyText("length");
-  replyInteger(<i64>lengthOf(stream));
-  replyText("radix-tree-keys");
-  replyInteger(<i64>nodesCount(stream));
-  replyText("radix-tree-nodes");
-  replyInteger(<i64>radixNodes(stream));
-  replyText("last-generated-id");
-  replyIdAt(stream + STREAM_LAST);
-  replyText("max-deleted-entry-id");
-  replyIdAt(stream + STREAM_DELETED);
-  replyText("entries-added");
-  replyInteger(load<i64>(stream, STREAM_ADDED));
-  replyText("recorded-first-entry-id");
-  replyIdAt(stream + STREAM_FIRST);
+  replyFigure("length", <i64>lengthOf(stream));
+  replyFigure("radix-tree-keys", <i64>nodesCount(stream));
+  replyFigure("radix-tree-nodes", <i64>radixNodes(stream));
+  replyNamedId("last-generated-id", stream + STREAM_LAST);
+  replyNamedId("max-deleted-entry-id", stream + STREAM_DELETED);
+  replyFigure("entries-added", load<i64>(stream, STREAM_ADDED));
+  replyNamedId("recorded-first-entry-id", stream + STREAM_FIRST);
   replyProducers(stream);
 }
 
@@ -146,18 +147,12 @@ function replyHead(stream: u32): void {
 function replyProducers(stream: u32): void {
   const producers = producersOf(stream);
   const has = producers != 0;
-  replyText("idmp-duration");
-  replyInteger(<i64>keptSeconds(stream));
-  replyText("idmp-maxsize");
-  replyInteger(<i64>keptMost(stream));
-  replyText("pids-tracked");
-  replyInteger(has ? <i64>producersKnown(producers, nowMs) : 0);
-  replyText("iids-tracked");
-  replyInteger(has ? <i64>additionsKnown(producers, nowMs) : 0);
-  replyText("iids-added");
-  replyInteger(has ? load<i64>(producers, PRODUCERS_ADDED) : 0);
-  replyText("iids-duplicates");
-  replyInteger(has ? load<i64>(producers, PRODUCERS_DUPLICATES) : 0);
+  replyFigure("idmp-duration", <i64>keptSeconds(stream));
+  replyFigure("idmp-maxsize", <i64>keptMost(stream));
+  replyFigure("pids-tracked", has ? <i64>producersKnown(producers, nowMs) : 0);
+  replyFigure("iids-tracked", has ? <i64>additionsKnown(producers, nowMs) : 0);
+  replyFigure("iids-added", has ? load<i64>(producers, PRODUCERS_ADDED) : 0);
+  replyFigure("iids-duplicates", has ? load<i64>(producers, PRODUCERS_DUPLICATES) : 0);
 }
 
 function replyEdge(stream: u32, isLast: bool): void {
@@ -170,8 +165,7 @@ function replyEdge(stream: u32, isLast: bool): void {
 export function streamInfo(stream: u32): void {
   replyMap(16);
   replyHead(stream);
-  replyText("groups");
-  replyInteger(<i64>listCount(load<u32>(stream, STREAM_GROUPS)));
+  replyFigure("groups", <i64>listCount(load<u32>(stream, STREAM_GROUPS)));
   replyText("first-entry");
   replyEdge(stream, false);
   replyText("last-entry");
@@ -197,13 +191,10 @@ function replyGroupFull(stream: u32, group: u32, count: f64): void {
   replyMap(8);
   replyText("name");
   replyName(group);
-  replyText("last-delivered-id");
-  replyIdAt(group + GROUP_LAST);
+  replyNamedId("last-delivered-id", group + GROUP_LAST);
   replyProgress(stream, group);
-  replyText("pel-count");
-  replyInteger(<i64>pendingCount(group));
-  replyText("nacked-count");
-  replyInteger(<i64>load<u32>(group, GROUP_UNOWNED));
+  replyFigure("pel-count", <i64>pendingCount(group));
+  replyFigure("nacked-count", <i64>load<u32>(group, GROUP_UNOWNED));
   replyText("pending");
   replyPending(group, group, count);
   replyText("consumers");
@@ -214,12 +205,9 @@ function replyGroupFull(stream: u32, group: u32, count: f64): void {
     replyMap(5);
     replyText("name");
     replyName(consumer);
-    replyText("seen-time");
-    replyInteger(load<i64>(consumer, CONSUMER_SEEN));
-    replyText("active-time");
-    replyInteger(load<i64>(consumer, CONSUMER_ACTIVE));
-    replyText("pel-count");
-    replyInteger(<i64>pendingCount(consumer));
+    replyFigure("seen-time", load<i64>(consumer, CONSUMER_SEEN));
+    replyFigure("active-time", load<i64>(consumer, CONSUMER_ACTIVE));
+    replyFigure("pel-count", <i64>pendingCount(consumer));
     replyText("pending");
     replyPending(group, consumer, count);
   }
@@ -273,12 +261,9 @@ export function streamInfoGroups(stream: u32): void {
     replyMap(6);
     replyText("name");
     replyName(group);
-    replyText("consumers");
-    replyInteger(<i64>listCount(load<u32>(group, GROUP_CONSUMERS)));
-    replyText("pending");
-    replyInteger(<i64>pendingCount(group));
-    replyText("last-delivered-id");
-    replyIdAt(group + GROUP_LAST);
+    replyFigure("consumers", <i64>listCount(load<u32>(group, GROUP_CONSUMERS)));
+    replyFigure("pending", <i64>pendingCount(group));
+    replyNamedId("last-delivered-id", group + GROUP_LAST);
     replyProgress(stream, group);
   }
 }
@@ -294,11 +279,8 @@ export function streamInfoConsumers(group: u32): void {
     replyMap(4);
     replyText("name");
     replyName(consumer);
-    replyText("pending");
-    replyInteger(<i64>pendingCount(consumer));
-    replyText("idle");
-    replyInteger(max<i64>(idleMs, 0));
-    replyText("inactive");
-    replyInteger(activeMs == -1 ? -1 : nowMs - activeMs);
+    replyFigure("pending", <i64>pendingCount(consumer));
+    replyFigure("idle", max<i64>(idleMs, 0));
+    replyFigure("inactive", activeMs == -1 ? -1 : nowMs - activeMs);
   }
 }

@@ -5,7 +5,7 @@ import { cursorFind } from "../cursor";
 import { deliveriesKeep, GIVEN_BACK_MS } from "../deliveries";
 import { consumerFind } from "../groups";
 import { PENDING_DELIVERIES } from "../layout";
-import { effectClaim } from "./effects";
+import { effectClaim, effectsAbout } from "./effects";
 import { ID, idParse } from "./ids";
 import { pendingDeliver, pendingFind, pendingNew } from "../pending";
 
@@ -61,10 +61,11 @@ export function effectsGiveBack(
   first: u32,
   count: u32,
 ): void {
+  effectsAbout(db, 1, 2);
   for (let i = first; i < first + count; i++) {
     idParse(ID, argPtr(i), argLength(i));
     const pending = pendingFind(group, load<u64>(ID), load<u64>(ID, 8));
-    if (pending != 0) effectClaim(db, 1, 2, group, pending, i);
+    if (pending != 0) effectClaim( group, pending, i);
   }
 }
 

@@ -11,7 +11,7 @@ import {
   fieldsStart,
   fieldValue,
 } from "../cursor";
-import { STREAM_LAST } from "../layout";
+import { idCompare, STREAM_LAST } from "../layout";
 import { lengthOf } from "../stream";
 import { lpLength, lpPtr, lpView } from "../../../structures/listpack";
 import {
@@ -114,8 +114,7 @@ export function streamRangeAfter(): void {
 /** Whether the stream has an entry above the ID at an address. */
 export function hasAfter(stream: u32, id: u32): bool {
   if (lengthOf(stream) == 0 || !cursorLast(stream)) return false;
-  const ms = load<u64>(id);
-  return entryMs > ms || entryMs == ms && entrySeq > load<u64>(id, 8);
+  return idCompare(id, entryMs, entrySeq) < 0;
 }
 
 /** Whether the stream has an entry above the ID register. */

@@ -109,28 +109,17 @@ function addTo(
   const isAdded = streamAppend(stream, ms, seq, pairs, fields);
   undoResume(wasOpen);
   if (!isAdded) return ADD_OUT_OF_MEMORY;
-  const made = newStreamKey(db, key, keyLength, stream);
+  const made = collectionNew(db, key, keyLength, TYPE_STREAM, ENCODING_STREAM, stream);
   if (made == 0) return ADD_OUT_OF_MEMORY;
   touched(db, made, 1);
   return 1;
-}
-
-function newStreamKey(db: u32, key: u32, keyLength: u32, stream: u32): u32 {
-  return collectionNew(
-    db,
-    key,
-    keyLength,
-    TYPE_STREAM,
-    ENCODING_STREAM,
-    stream,
-  );
 }
 
 /** The key, which is not there, holds an empty stream; 0 when out of memory. */
 export function streamCreate(db: u32, key: u32, keyLength: u32): u32 {
   const stream = streamNew();
   if (stream == 0) return 0;
-  const entry = newStreamKey(db, key, keyLength, stream);
+  const entry = collectionNew(db, key, keyLength, TYPE_STREAM, ENCODING_STREAM, stream);
   if (entry == 0) streamFreeSome(0, stream, FREE_ALL);
   return entry;
 }
@@ -216,9 +205,7 @@ export function streamSetId(
     return SET_BELOW_DELETED;
   }
   if (lengthOf(stream) != 0) {
-    if (cursorLast(stream)) {
-      if (ms < entryMs || ms == entryMs && seq < entrySeq) return SET_BELOW_TOP;
-    }
+    if (cursorLast(stream) && idCompare(ID, entryMs, entrySeq) < 0) return SET_BELOW_TOP;
     if (entriesAdded != -1 && lengthOf(stream) > <u64>entriesAdded) {
       return SET_FEWER_THAN_LENGTH;
     }

@@ -2,6 +2,7 @@
  * HyperLogLogs as commands change and count them. Entries that are given hold
  * strings which look right (`hllCheck`).
  */
+import { allocCopy } from "../../../base/blocks";
 import { alloc, free, resize } from "../../../base/memory";
 import { entryIsPaged, entryType } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
@@ -217,8 +218,7 @@ function editCopy(entry: u32, bytesMax: u32): bool {
   else {
     stringView(entry);
     length = viewLength;
-    copy = alloc(length);
-    if (copy != 0) memory.copy(copy, viewPtr, length);
+    copy = allocCopy(viewPtr, length);
   }
   editBlock(copy, length, bytesMax);
   return copy != 0;

@@ -6,9 +6,9 @@
  *   a copy: f64 score, u32 length, the bytes
  */
 import {
+  BUFFER_BYTES,
   bufferData,
   bufferLength,
-  bufferNew,
   bufferReserve,
   bufferReset,
   bufferTake,
@@ -40,7 +40,7 @@ import {
 
 const HEAD_BYTES: u32 = 12;
 
-let copies: u32 = 0;
+const copies: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 let moved: u32 = 0;
 let changed: u32 = 0;
 /** The set that members are put into, 0 as long as there is none. */
@@ -55,8 +55,6 @@ function begin(into: u32): bool {
   moved = 0;
   changed = 0;
   target = into;
-  if (copies == 0) copies = bufferNew();
-  if (copies == 0) return false;
   bufferReset(copies);
   // A new set is small until a member does not fit.
   return zsetExpect(into, 1);

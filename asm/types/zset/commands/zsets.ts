@@ -2,13 +2,7 @@
  * Commands on sorted sets that take or give many elements: their loops over
  * arguments and replies, so that a command costs its handler few calls.
  */
-import {
-  bufferData,
-  bufferNew,
-  bufferReserve,
-  bufferReset,
-  bufferTake,
-} from "../../../base/buffer";
+import { BUFFER_BYTES, bufferData, bufferReserve, bufferReset, bufferTake } from "../../../base/buffer";
 import { parsedF64, parseF64 } from "../../../base/float_parse";
 import { writeF64 } from "../../../base/float_print";
 import { globMatch } from "../../../base/glob";
@@ -77,7 +71,7 @@ export const RUN_DONE: i32 = 1;
 export const RUN_NAN: i32 = 2;
 
 /** Scores of the command under way, read before anything is changed. */
-let scores: u32 = 0;
+const scores: u32 = <u32>memory.data(BUFFER_BYTES, 8);
 /** Arguments per member: its score or its coordinates, then the member. */
 let step: u32 = 2;
 
@@ -112,8 +106,6 @@ export function zaddScoreAt(index: u32): f64 {
 
 /** Makes room for the scores of the members from an argument on; false when out of memory. */
 function beginScores(first: u32, memberStep: u32): bool {
-  if (scores == 0) scores = bufferNew();
-  if (scores == 0) return false;
   bufferReset(scores);
   step = memberStep;
   return bufferReserve(scores, (frameCount() - first) << 2);
@@ -301,22 +293,14 @@ function scanSmall(
   withScores: bool,
 ): u32 {
   let count: u32 = 0;
-  let at = lpFirst(lp);
-  while (at != 0) {
-    const scoreElement = lpNext(lp, at);
+  for (let at = lpFirst(lp); at != 0; at = lpNext(lp, lpNext(lp, at))) {
     lpView(at);
-    if (
-      length < 0 || globMatch(pattern, <u32>length, lpPtr, lpLength, false)
-    ) {
-      replyBulk(lpPtr, lpLength);
-      count++;
-      if (withScores) {
-        lpView(scoreElement);
-        replyBulk(lpPtr, lpLength);
-        count++;
-      }
-    }
-    at = lpNext(lp, scoreElement);
+    if (length >= 0 && !globMatch(pattern, <u32>length, lpPtr, lpLength, false)) continue;
+    replyBulk(lpPtr, lpLength);
+    count += withScores ? 2 : 1;
+    if (!withScores) continue;
+    lpView(lpNext(lp, at));
+    replyBulk(lpPtr, lpLength);
   }
   return count;
 }

@@ -73,7 +73,7 @@ export function createFilter(call: Call, parameters: Parameters): number {
 
 /** Reports the creation of an empty filter, and replies OK. */
 export function finishCreation(call: Call): void {
-  call.x.bloomTouch(call.db, createdEntry(call), 1);
+  call.x.touched(call.db, createdEntry(call), 1);
   call.notify("new", "new", 1);
   call.reply.ok();
 }

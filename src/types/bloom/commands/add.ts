@@ -172,7 +172,7 @@ function addItems(
     // Nothing is allocated, so no undo log is needed.
     addEach(call, entry, first, results);
   }
-  x.bloomTouch(call.db, entry, 1);
+  x.touched(call.db, entry, 1);
   if (isNew) call.notify("new", "new", 1);
   propagateItems(call, first, results, isNew);
   return results;

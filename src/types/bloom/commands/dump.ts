@@ -92,7 +92,7 @@ function loadBits(call: Call, entry: number, iterator: bigint): void {
     ? undefined
     : x.bloomLoadChunk(entry, iterator, DATA_ARGUMENT);
   if (result === BLOOM_NO_MEMORY) throw new OutOfMemory();
-  x.bloomTouch(call.db, entry, result === BLOOM_DONE ? 1 : 0);
+  x.touched(call.db, entry, result === BLOOM_DONE ? 1 : 0);
   if (result === BLOOM_DONE) reply.ok();
   else if (result === BLOOM_BAD_OFFSET) {
     reply.error("ERR invalid offset - no link found");

@@ -51,7 +51,7 @@ function reserveHandler(call: Call): void {
   const entry = call.lookupWriteOf(1, TYPE_BLOOM);
   if (entry === WRONG) return;
   if (entry !== 0) {
-    call.x.bloomTouch(call.db, entry, 0);
+    call.x.touched(call.db, entry, 0);
     return call.reply.error(ITEM_EXISTS);
   }
   const result = createFilter(call, parameters);

@@ -83,7 +83,7 @@ function incrbyHandler(call: Call): void {
   // Only an open undo log takes memory.
   if (x.undoIsOpen()) allOrNone(call, incrementAll);
   else incrementAll();
-  x.countMinTouch(call.db, entry, 1);
+  x.touched(call.db, entry, 1);
   reply.array(estimates.length);
   for (const [i, estimate] of estimates.entries()) {
     const isOutOfRange = estimate < 0 || isPlain && estimate === SATURATED;

@@ -100,7 +100,7 @@ function initHandler(
     cellSize,
   );
   if (entry === 0) throw new OutOfMemory();
-  x.countMinTouch(call.db, entry, 1);
+  x.touched(call.db, entry, 1);
   call.notify("new", "new", 1);
   // Another server's logarithm may round differently.
   call.rewrite([

@@ -70,7 +70,7 @@ function mergeHandler(call: Call): void {
   const result = x.countMinMerge(target, putTerms(call, terms), terms.length);
   if (result === COUNT_MIN_OVERFLOW) return reply.error("CMS: MERGE overflow");
   if (result !== COUNT_MIN_DONE) throw new OutOfMemory();
-  x.countMinTouch(call.db, target, 1);
+  x.touched(call.db, target, 1);
   reply.ok();
 }
 

@@ -86,7 +86,7 @@ export function finishCreation(
   error: string,
 ): void {
   if (result === CUCKOO_DONE) {
-    call.x.cuckooTouch(call.db, createdEntry(call), 1);
+    call.x.touched(call.db, createdEntry(call), 1);
     call.notify("new", "new", 1);
     call.reply.ok();
   } else if (
@@ -98,6 +98,6 @@ export function finishCreation(
 
 /** Refuses to create a filter where there is one. As in Redis, that breaks a `WATCH`. */
 export function refuseExisting(call: Call, entry: number): void {
-  call.x.cuckooTouch(call.db, entry, 0);
+  call.x.touched(call.db, entry, 0);
   call.reply.error(ITEM_EXISTS);
 }

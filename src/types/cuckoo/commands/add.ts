@@ -164,7 +164,7 @@ function addItems(
   const isNew = entry === 0;
   if (isNew && creation === undefined) return void reply.error(NOT_FOUND);
   if (isAtExpansionLimit(call, isNew ? 1 : x.cuckooSubFilterCount(entry))) {
-    if (!isNew) x.cuckooTouch(call.db, entry, 0);
+    if (!isNew) x.touched(call.db, entry, 0);
     return void reply.error("Maximum expansions reached");
   }
   const results: number[] = [];
@@ -185,7 +185,7 @@ function addItems(
   }
 
   const isChanged = results.includes(CUCKOO_DONE);
-  x.cuckooTouch(call.db, entry, isChanged ? 1 : 0);
+  x.touched(call.db, entry, isChanged ? 1 : 0);
   if (isNew) call.notify("new", "new", 1);
   // Another server would check CAPACITY against its own `cf-bucket-size`.
   if (isNew || isChanged && first > FIRST_PLAIN_ITEM) {

@@ -67,6 +67,6 @@ function lookupFilter(call: Call): number {
 function change(call: Call, entry: number, primitive: () => number): boolean {
   const result = call.x.undoIsOpen() ? allOrNone(call, primitive) : primitive();
   assert(result === CUCKOO_DONE || result === CUCKOO_UNCHANGED);
-  call.x.cuckooTouch(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
+  call.x.touched(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
   return result === CUCKOO_DONE;
 }

@@ -83,7 +83,7 @@ function loadSlots(call: Call, entry: number, iterator: bigint): void {
   const { reply, x } = call;
   const result = x.cuckooLoadChunk(entry, iterator, DATA_ARGUMENT);
   if (result === CUCKOO_NO_MEMORY) throw new OutOfMemory();
-  x.cuckooTouch(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
+  x.touched(call.db, entry, result === CUCKOO_DONE ? 1 : 0);
   if (result === CUCKOO_INVALID) reply.error("Couldn't load chunk!");
   else reply.ok();
 }

@@ -182,7 +182,7 @@ export function announce(
   { entry, links }: Created,
 ): void {
   for (const one of [entry, ...links.map(({ other }) => other)]) {
-    call.x.tsTouch(call.db, one);
+    call.x.touched(call.db, one, 1);
     notifyEntry(call, "new", one);
   }
   if (!call.services.effects.isRecording) return;

@@ -90,7 +90,7 @@ function alterHandler(call: Call): void {
     if (labels !== undefined) setLabels(call, entry, labels);
     return 0;
   });
-  x.tsTouch(call.db, entry);
+  x.touched(call.db, entry, 1);
   call.notify("module", "ts.alter", 1);
   call.reply.ok();
 }
@@ -106,7 +106,7 @@ function loadchunkHandler(call: Call): void {
       "ERR TSDB: the chunk is corrupt or does not fit the series",
     );
   }
-  x.tsTouch(call.db, entry);
+  x.touched(call.db, entry, 1);
   // No Redis has the command.
   call.translate();
   call.reply.ok();

@@ -153,8 +153,8 @@ function deleteruleHandler(call: Call): void {
 }
 
 function finish(call: Call, source: number, destination: number): void {
-  call.x.tsTouch(call.db, source);
-  call.x.tsTouch(call.db, destination);
+  call.x.touched(call.db, source, 1);
+  call.x.touched(call.db, destination, 1);
   call.notify("module", `${call.entry.fullName}:src`, 1);
   call.notify("module", `${call.entry.fullName}:dest`, 2);
   call.reply.ok();

@@ -121,7 +121,7 @@ function addItems(
   };
   if (increments.length > 1) allOrNone(call, addEach);
   else if (addEach() < 0) throw new OutOfMemory();
-  if (results.length > 0) x.topKTouch(call.db, entry);
+  if (results.length > 0) x.touched(call.db, entry, 1);
   return results;
 }
 
