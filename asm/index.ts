@@ -421,7 +421,6 @@ export {
   lpDeleteRange,
   lpFind,
   lpFirst,
-  lpFree,
   lpInsertAfter,
   lpInsertBefore,
   lpLast,

@@ -3,6 +3,7 @@
  * suspended (`undoSuspend`); the functions here put it in place and record it as
  * a whole.
  */
+import { valueFree } from "../types/value";
 import { accessNew, usesLfu } from "./clock";
 import { ENCODING_INT, entryBody, entryEncoding, entryLru, entryNew, entryType, entryShape } from "./entry";
 import { find, insertUntouched, replace } from "./keyspace";
@@ -84,5 +85,13 @@ export function collectionStore(
   if (old == 0) return insertOwned(db, entry, 1);
   touchedOver(db, entry, old);
   replace(db, old, entry);
+  return entry;
+}
+
+/** `collectionNew` that frees the value when out of memory; a value of 0 stands for that, too. */
+export function collectionAdopt(db: u32, key: u32, keyLength: u32, type: u32, encoding: u32, value: u32): u32 {
+  if (value == 0) return 0;
+  const entry = collectionNew(db, key, keyLength, type, encoding, value);
+  if (entry == 0) valueFree(type, encoding, value);
   return entry;
 }

@@ -192,7 +192,7 @@ export function treeBytes(node: u32): f64 {
 }
 
 /** Frees the inner nodes; leaves are freed along their chain. */
-export function treeFreeInner(node: u32): void {
+function treeFreeInner(node: u32): void {
   const level = nodeLevel(node);
   if (level == 0) return;
   if (level > 1) {
@@ -200,6 +200,23 @@ export function treeFreeInner(node: u32): void {
     for (let i: u32 = 0; i < count; i++) treeFreeInner(innerChild(node, i));
   }
   free(node);
+}
+
+/** Frees up to `limit` leaves from `leaf` on (0: the first), but never the last; returns the next one. */
+export function treeFreeLeaves(root: u32, leaf: u32, limit: u32): u32 {
+  if (leaf == 0) leaf = treeFirst(root);
+  for (; limit != 0 && leafAfter(leaf) != 0; limit--) {
+    const after = leafAfter(leaf);
+    free(leaf);
+    leaf = after;
+  }
+  return leaf;
+}
+
+/** Frees what `treeFreeLeaves` has left. */
+export function treeFreeRest(root: u32, last: u32): void {
+  treeFreeInner(root);
+  free(last);
 }
 
 /** The first leaf. */
@@ -301,17 +318,16 @@ export function treeBefore(
   return descend(root);
 }
 
+/** `treeBefore` an element, which is included. */
+// @ts-ignore: decorator
+@inline
+function descendTo(root: u32, by: u32, element: u32): u32 {
+  return treeBefore(root, by, elementScore(element), memberKey(element + 8), memberKeyLength(element + 8), true);
+}
+
 /** Walks to an element of the tree; its rank. */
 export function treeRank(root: u32, element: u32): u32 {
-  const member = element + 8;
-  const rank = treeBefore(
-    root,
-    BY_ELEMENT,
-    elementScore(element),
-    memberKey(member),
-    memberKeyLength(member),
-    true,
-  ) - 1;
+  const rank = descendTo(root, BY_ELEMENT, element) - 1;
   // The descent counted the element itself, and ended behind it.
   setPath(0, pathNode(0), pathIndex(0) - 1);
   if (INVARIANTS) {
@@ -502,16 +518,8 @@ export function treeInsert(
   by: u32 = BY_ELEMENT,
 ): bool {
   const root = load<u32>(rootAddress);
-  const member = element + 8;
   const top = nodeLevel(root);
-  treeBefore(
-    root,
-    by,
-    elementScore(element),
-    memberKey(member),
-    memberKeyLength(member),
-    true,
-  );
+  descendTo(root, by, element);
   if (!takeSpares(root) || !rememberPath(top)) return false;
   const leaf = pathNode(0);
   appends = leafAfter(leaf) == 0 && pathIndex(0) == nodeCount(leaf);

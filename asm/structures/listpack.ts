@@ -432,11 +432,6 @@ export function lpCopy(lp: u32): u32 {
   return copy;
 }
 
-/** Frees a listpack; while the log is open, when it is committed. */
-export function lpFree(lp: u32): void {
-  undoFree(lp);
-}
-
 /**
  * The listpack with `removed` bytes at `offset` replaced by `inserted` bytes
  * yet to be written; 0 when out of memory, nothing changed.

@@ -126,7 +126,7 @@ Deno.test("a listpack equals an array after every change", () => {
         const p = space.call.lpSeek(both.lp, index);
         assert.equal(p === 0 ? undefined : both.view(p), both.model.at(index));
       }
-      space.call.lpFree(both.lp);
+      space.call.free(both.lp);
       assert.equal(space.payloadBytes(), before);
     }
   });
@@ -153,11 +153,11 @@ Deno.test("listpacks changed within an undo log leave the old one whole", () => 
         assert.equal(call.undoRollback(0), 1);
         assert.deepEqual(both.read(old), held);
         assert.equal(space.payloadBytes(), bytes);
-        call.lpFree(old);
+        call.free(old);
       } else {
         call.undoCommit();
         both.compare();
-        call.lpFree(both.lp);
+        call.free(both.lp);
       }
     }
   });
@@ -183,7 +183,7 @@ Deno.test("no damaged listpack passes for a whole one and is read beyond its end
           p = call.lpNext(both.lp, p);
         }
       }
-      call.lpFree(both.lp);
+      call.free(both.lp);
     }
     // A changed letter is no damage that could be seen.
     assert.ok(accepted > 0);

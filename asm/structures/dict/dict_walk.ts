@@ -37,6 +37,13 @@ export function walkBucket(dict: u32, position: u32): u32 {
   return (isMoved ? target(dict) : table(dict)) + (position << 6);
 }
 
+/** The bucket behind another in its chain, or 0. */
+// @ts-ignore: decorator
+@inline
+export function chainNext(bucket: u32): u32 {
+  return hasChild(bucket) ? childOf(bucket) : 0;
+}
+
 /** Frees the buckets behind a bucket, and the elements of all; returns how many these are. */
 function freeChain(head: u32): u32 {
   let freed: u32 = 0;
@@ -46,7 +53,7 @@ function freeChain(head: u32): u32 {
       free(load<u32>(slotAddress(bucket, ctz(slots))));
       freed++;
     }
-    const child = hasChild(bucket) ? childOf(bucket) : 0;
+    const child = chainNext(bucket);
     if (bucket != head) free(bucket);
     if (child == 0) return freed;
     bucket = child;

@@ -13,7 +13,6 @@ import { allocZeroed } from "../../base/blocks";
 import { blockBytes, free, usableSize } from "../../base/memory";
 import { siphash } from "../../base/siphash";
 import {
-  childOf,
   dictAdd,
   dictCount,
   dictFind,
@@ -23,12 +22,11 @@ import {
   elementAdd,
   elementRemoveFound,
   elementReplaceFound,
-  hasChild,
   slotAddress,
   usedMask,
 } from "../dict/dict";
 import { dictOverhead } from "../dict/dict_figures";
-import { walkBucket, walkEnd, walkFreeSome } from "../dict/dict_walk";
+import { chainNext, walkBucket, walkEnd, walkFreeSome } from "../dict/dict_walk";
 import {
   KIND_FIELD,
   memberKey,
@@ -285,41 +283,15 @@ function copyFields(table: u32): u32 {
   const dict = tableDict(table);
   const end = walkEnd(dict);
   for (let position: u32 = 0; position < end; position++) {
-    if (copyChain(table, walkBucket(dict, position), copy)) continue;
-    tableFree(copy);
-    return 0;
+    for (let bucket = walkBucket(dict, position); bucket != 0; bucket = chainNext(bucket)) {
+      for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
+        if (copyField(table, load<u32>(slotAddress(bucket, ctz(slots))), copy)) continue;
+        tableFree(copy);
+        return 0;
+      }
+    }
   }
   return copy;
-}
-
-/** Adds copies of the fields of a bucket (0: none) and those behind it; false when out of memory. */
-function copyChain(table: u32, head: u32, copy: u32): bool {
-  let bucket = head;
-  while (bucket != 0) {
-    for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-      const element = load<u32>(slotAddress(bucket, ctz(slots)));
-      if (!copyField(table, element, copy)) return false;
-    }
-    bucket = hasChild(bucket) ? childOf(bucket) : 0;
-  }
-  return true;
-}
-
-/** Bytes of the blocks of the fields of a bucket (0: none) and those behind it, and how many. */
-let chainFields: u32 = 0;
-
-function chainBytes(head: u32): f64 {
-  let bytes: f64 = 0;
-  chainFields = 0;
-  let bucket = head;
-  while (bucket != 0) {
-    for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
-      bytes += <f64>usableSize(load<u32>(slotAddress(bucket, ctz(slots))));
-      chainFields++;
-    }
-    bucket = hasChild(bucket) ? childOf(bucket) : 0;
-  }
-  return bytes;
 }
 
 /** Bytes of all its blocks; of a very large table's fields, a sample is measured. */
@@ -333,8 +305,12 @@ export function tableUsage(table: u32): f64 {
     position < end && measured < USAGE_SAMPLES;
     position++
   ) {
-    bytes += chainBytes(walkBucket(dict, position));
-    measured += chainFields;
+    for (let bucket = walkBucket(dict, position); bucket != 0; bucket = chainNext(bucket)) {
+      for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
+        bytes += <f64>usableSize(load<u32>(slotAddress(bucket, ctz(slots))));
+        measured++;
+      }
+    }
   }
   if (measured != 0) bytes *= <f64>tableLength(table) / <f64>measured;
   return Math.floor(bytes) + <f64>usableSize(table) + dictOverhead(dict) +

@@ -9,7 +9,7 @@
  */
 import { parsedI64, parseI64, writeI64 } from "../../base/number";
 import { expiryMs } from "../../keyspace/clock";
-import { collectionNew } from "../../keyspace/collection";
+import { collectionAdopt } from "../../keyspace/collection";
 import { replaceValue, setValue } from "../../keyspace/entry_value";
 import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import {
@@ -36,7 +36,6 @@ import { undoRollback } from "../../keyspace/undo_apply";
 import { lpBytes, lpCount, lpLength, lpNew, lpNext, lpPtr, lpView } from "../../structures/listpack";
 import { fieldValue } from "../../structures/dict/field";
 import { conversionDisturb } from "../../tier/state";
-import { valueFree } from "../value";
 import { hashEntriesMax, hashValueBytesMax, isLargeEncoding, isTable } from "./limits";
 import {
   EXPIRY_STEP,
@@ -163,11 +162,7 @@ function create(db: u32, key: u32, keyLength: u32, isLarge: bool): u32 {
   const wasOpen = undoSuspend();
   const value = isLarge ? tableNew() : lpNew();
   undoResume(wasOpen);
-  if (value == 0) return 0;
-  const encoding = isLarge ? ENCODING_HASHTABLE : ENCODING_LISTPACK;
-  const entry = collectionNew(db, key, keyLength, TYPE_HASH, encoding, value);
-  if (entry == 0) valueFree(TYPE_HASH, encoding, value);
-  return entry;
+  return collectionAdopt(db, key, keyLength, TYPE_HASH, isLarge ? ENCODING_HASHTABLE : ENCODING_LISTPACK, value);
 }
 
 /** The hash becomes a table; false when out of memory, nothing changed. */

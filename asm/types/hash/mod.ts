@@ -5,8 +5,6 @@ import { EXPIRY_STEP, packNextExpiry } from "./pack";
 import { ENCODING_LISTPACK_EX } from "./tag";
 import { pagedNextExpiry } from "./paged";
 
-export { fieldKey, fieldKeyLength } from "../../structures/dict/field";
-
 /** When the next field expires, ms of Unix time; 0 if none does. */
 export function hashNextExpiry(encoding: u32, ptr: u32): i64 {
   if (encoding == ENCODING_LISTPACK) return 0;

@@ -6,8 +6,8 @@
 import { RDB_HASH_METADATA, RDB_HASH_VALKEY, RDB_SET, RDB_SET_METADATA } from "../../rdb/layout";
 import { put64Bits, putLength, putString } from "../../rdb/out";
 import { PIECE_BYTES } from "../../rewrite/progress";
-import { childOf, dictCount, hasChild, slotAddress, usedMask } from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
+import { dictCount, slotAddress, usedMask } from "../../structures/dict/dict";
+import { chainNext, walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import { fieldKey, fieldKeyLength, fieldValue } from "../../structures/dict/field";
 import { heapWhen } from "../../structures/field_table/expiries";
@@ -53,7 +53,7 @@ export function encodeDictFrom(dict: u32, table: u32, rdbType: u32, from: u64): 
   let bytes: u64 = 0;
   for (let position = <u32>from; position < end; position++, skipped = 0) {
     let count: u32 = 0;
-    for (let bucket = walkBucket(dict, position); bucket != 0; bucket = hasChild(bucket) ? childOf(bucket) : 0) {
+    for (let bucket = walkBucket(dict, position); bucket != 0; bucket = chainNext(bucket)) {
       for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1, count++) {
         if (count < skipped) continue;
         if (bytes >= PIECE_BYTES) return <u64>count << 32 | position;

@@ -15,13 +15,8 @@ import {
   integerAt,
 } from "../../rewrite/out";
 import { goOnAt, part, place } from "../../rewrite/progress";
-import {
-  childOf,
-  hasChild,
-  slotAddress,
-  usedMask,
-} from "../../structures/dict/dict";
-import { walkBucket, walkEnd } from "../../structures/dict/dict_walk";
+import { slotAddress, usedMask } from "../../structures/dict/dict";
+import { chainNext, walkBucket, walkEnd } from "../../structures/dict/dict_walk";
 import { memberKey, memberKeyLength } from "../../structures/dict/element";
 import {
   fieldKey,
@@ -73,15 +68,13 @@ export function writeDict(dict: u32, table: u32): bool {
   const end = pieceEnd(dict);
   items(counted);
   for (let position = place; position < end; position++) {
-    let bucket = walkBucket(dict, position);
-    while (bucket != 0) {
+    for (let bucket = walkBucket(dict, position); bucket != 0; bucket = chainNext(bucket)) {
       for (let slots = usedMask(bucket); slots != 0; slots &= slots - 1) {
         const element = load<u32>(slotAddress(bucket, ctz(slots)));
         if (table == 0) writeMember(memberKey(element), memberKeyLength(element));
         else if (part == 0) writeField(element);
         else writeFieldExpiry(table, element);
       }
-      bucket = hasChild(bucket) ? childOf(bucket) : 0;
     }
   }
   const isPartOver = end >= walkEnd(dict);

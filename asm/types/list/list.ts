@@ -5,7 +5,7 @@
  */
 import { allocCopy } from "../../base/blocks";
 import { free } from "../../base/memory";
-import { collectionNew } from "../../keyspace/collection";
+import { collectionAdopt } from "../../keyspace/collection";
 import { ENCODING_PAGED, entryIsPaged, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import {
@@ -24,7 +24,6 @@ import {
   lpView,
 } from "../../structures/listpack";
 import { isPacked, staysPacked } from "./limits";
-import { listFreeSome } from "./mod";
 import {
   finishedEncoding,
   listBegin,
@@ -200,14 +199,8 @@ function create(
     value = listFinish();
   }
   undoResume(wasOpen);
-  if (value == 0) return 0;
-  const encoding = isPaged ? ENCODING_PAGED : finishedEncoding;
-  const entry = collectionNew(db, key, keyLength, TYPE_LIST, encoding, value);
-  if (entry == 0) {
-    while (listFreeSome(encoding, value, 1024));
-    return 0;
-  }
-  touched(db, entry, first == HELD ? 0 : count);
+  const entry = collectionAdopt(db, key, keyLength, TYPE_LIST, isPaged ? ENCODING_PAGED : finishedEncoding, value);
+  if (entry != 0) touched(db, entry, first == HELD ? 0 : count);
   return entry;
 }
 

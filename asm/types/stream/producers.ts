@@ -295,12 +295,9 @@ export function additionNote(
 
 /** Forgets all additions; false when out of memory, with an undo log open. */
 export function additionsForget(producers: u32): bool {
-  for (;;) {
-    const addition = idFirst(producers + PRODUCERS_ADDITIONS);
-    if (addition == 0) return true;
-    if (!additionRemove(producers, addition)) break;
-  }
-  return false;
+  const tree = producers + PRODUCERS_ADDITIONS;
+  while (idCount(tree) != 0) if (!additionRemove(producers, idFirst(tree))) return false;
+  return true;
 }
 
 // ---------------------------------------------------------------------- figures

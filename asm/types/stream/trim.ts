@@ -37,18 +37,25 @@ const U64_MAX: u64 = u64.MAX_VALUE;
 /** Entries the last `streamTrim` has removed. */
 export let trimmed: u64 = 0;
 
-/** No entry of the node, deleted or not, has this ID or a greater one. */
-function isBelow(node: u32, ms: u64, seq: u64): bool {
+/** What the running trim is to leave, and its limit: the arguments of `streamTrim`. */
+let byLength: bool = false;
+let lengthMax: u64 = 0;
+let minMs: u64 = 0;
+let minSeq: u64 = 0;
+let limit: u64 = 0;
+
+/** No entry of the node, deleted or not, has the least ID to stay or a greater one. */
+function isBelow(node: u32): bool {
   if (!cursorNodeLast(node)) return true;
-  return entryMs < ms || entryMs == ms && entrySeq < seq;
+  return entryMs < minMs || entryMs == minMs && entrySeq < minSeq;
 }
 
 /** Entries at the node's start that are not deleted and below the ID. */
-function countBelow(node: u32, ms: u64, seq: u64): u64 {
+function countBelow(node: u32): u64 {
   let entries: u64 = 0;
   cursorStartIn(node, U64_MAX, U64_MAX);
   while (cursorNextAny()) {
-    if (entryMs > ms || entryMs == ms && entrySeq >= seq) break;
+    if (entryMs > minMs || entryMs == minMs && entrySeq >= minSeq) break;
     if ((entryFlags & ENTRY_DELETED) == 0) entries++;
   }
   return entries;
@@ -86,36 +93,32 @@ function release(stream: u32, node: u32, entries: u64): bool {
 }
 
 /**
- * Removes the oldest entries: all but `lengthMax`, or those below an ID. Where
+ * Removes the oldest entries: all but `length`, or those below an ID. Where
  * that is enough (`approximate`), only whole nodes go, unless references matter.
- * At most about `limit` entries; 0: any number. `references` is one of
+ * At most about `most` entries; 0: any number. `references` is one of
  * REFERENCES_*. False when out of memory.
  */
 export function streamTrim(
   stream: u32,
-  byLength: bool,
-  lengthMax: u64,
+  isByLength: bool,
+  length: u64,
   ms: u64,
   seq: u64,
   approximate: bool,
-  limit: u64,
+  most: u64,
   references: u32,
 ): bool {
   trimmed = 0;
+  byLength = isByLength;
+  lengthMax = length;
+  minMs = ms;
+  minSeq = seq;
+  limit = most;
   const hasGroups = groupsOf(stream) != 0;
+  // As in Redis: where references matter, each entry is looked at in any case.
   const isDone = hasGroups && references == REFERENCES_NONE
-    ? trimUnreferenced(stream, byLength, lengthMax, ms, seq, limit)
-    : trimOldest(
-      stream,
-      byLength,
-      lengthMax,
-      ms,
-      seq,
-      // As in Redis: each entry is looked at in any case.
-      approximate && references == REFERENCES_KEEP,
-      limit,
-      hasGroups && references == REFERENCES_DELETE,
-    );
+    ? trimUnreferenced(stream)
+    : trimOldest(stream, approximate && references == REFERENCES_KEEP, hasGroups && references == REFERENCES_DELETE);
   if (!isDone) return false;
   if (trimmed != 0) {
     if (!undoReserve(RECORDS)) return false;
@@ -125,27 +128,16 @@ export function streamTrim(
 }
 
 /** Removes the whole nodes of a paged stream that can go without being read. */
-function trimSealed(stream: u32, byLength: bool, lengthMax: u64, ms: u64, seq: u64, limit: u64): bool {
+function trimSealed(stream: u32): bool {
   const length = lengthOf(stream);
   if (byLength && length <= lengthMax) return true;
   let most = byLength ? length - lengthMax : length;
   if (limit != 0) most = min<u64>(most, limit);
-  return countTrimmed(stream, sealedTrim(stream, most, byLength ? U64_MAX : ms, byLength ? U64_MAX : seq));
+  return countTrimmed(stream, sealedTrim(stream, most, byLength ? U64_MAX : minMs, byLength ? U64_MAX : minSeq));
 }
 
-function trimOldest(
-  stream: u32,
-  byLength: bool,
-  lengthMax: u64,
-  ms: u64,
-  seq: u64,
-  approximate: bool,
-  limit: u64,
-  releasing: bool,
-): bool {
-  if (pagesOf(stream) != 0 && !releasing) {
-    if (!trimSealed(stream, byLength, lengthMax, ms, seq, limit)) return false;
-  }
+function trimOldest(stream: u32, approximate: bool, releasing: bool): bool {
+  if (pagesOf(stream) != 0 && !releasing && !trimSealed(stream)) return false;
   for (;;) {
     const length = lengthOf(stream);
     if (byLength && length <= lengthMax) break;
@@ -155,12 +147,12 @@ function trimOldest(
     if (limit != 0 && trimmed + entries > limit) break;
     const isWhole = byLength
       ? length - entries >= lengthMax
-      : isBelow(node, ms, seq);
+      : isBelow(node);
     if (!isWhole) {
       if (approximate) break;
       const more = byLength
         ? length - lengthMax
-        : countBelow(node, ms, seq);
+        : countBelow(node);
       if (releasing && !release(stream, node, more)) return false;
       return trimNode(stream, node, more);
     }
@@ -196,18 +188,11 @@ function endAtRead(stream: u32): void {
  * Removes the oldest entries that no group has yet to read or to acknowledge.
  * That is exact in any case, as in Redis: whole nodes would hardly ever go.
  */
-function trimUnreferenced(
-  stream: u32,
-  byLength: bool,
-  lengthMax: u64,
-  ms: u64,
-  seq: u64,
-  limit: u64,
-): bool {
+function trimUnreferenced(stream: u32): bool {
   endAtRead(stream);
   if (!byLength) {
-    if ((ms | seq) == 0) return true;
-    endAt(seq == 0 ? ms - 1 : ms, seq - 1);
+    if ((minMs | minSeq) == 0) return true;
+    endAt(minSeq == 0 ? minMs - 1 : minMs, minSeq - 1);
   }
   let node = nodeFirst(stream);
   while (node != 0) {

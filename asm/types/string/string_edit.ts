@@ -181,22 +181,7 @@ export function stringAppend(
   length: u32,
 ): u32 {
   const have = stringLength(entry);
-  if (<u64>have + <u64>length > STRING_BYTES_MAX) return 0;
-  if (writesToPages(entry, have, have + length)) {
-    return writeToPages(db, entry, have, value, length);
-  }
-  if (!undoReserve(2)) return 0;
-  const grown = growTo(db, entry, have, have + length);
-  if (grown == 0) return 0;
-  // One that moved is undone by putting back what it was.
-  if (undoOpen && grown == entry) {
-    undoRecord(UNDO_LENGTH, db, grown, 0, <i64>have);
-  }
-  const body = entryBody(grown);
-  bytesMove(load<u32>(body) + have, value, length);
-  store<u32>(body, have + length, 4);
-  stringEdited(db, grown);
-  return grown;
+  return writeRange(db, entry, have, have, value, length);
 }
 
 /** Saves what SETRANGE will overwrite, behind its length; 0 when out of memory. */
@@ -220,9 +205,15 @@ export function stringSetRange(
   value: u32,
   length: u32,
 ): u32 {
+  return writeRange(db, entry, stringLength(entry), offset, value, length);
+}
+
+/** Writes bytes at an offset of a string that has `have`. */
+// @ts-ignore: decorator
+@inline
+function writeRange(db: u32, entry: u32, have: u32, offset: u32, value: u32, length: u32): u32 {
   if (<u64>offset + <u64>length > STRING_BYTES_MAX) return 0;
   if (!undoReserve(3)) return 0;
-  const have = stringLength(entry);
   const end = offset + length;
   if (writesToPages(entry, have, end)) return writeToPages(db, entry, offset, value, length);
   const overwritten = offset < have ? min<u32>(length, have - offset) : 0;

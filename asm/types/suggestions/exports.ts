@@ -2,7 +2,7 @@
  * The primitives of the `FT.SUG*` commands. Those that write take the key at argument 1 and
  * the text at argument 2, and need an open undo log.
  */
-import { collectionNew } from "../../keyspace/collection";
+import { collectionAdopt } from "../../keyspace/collection";
 import { ENCODING_RAW, entryEncoding, valuePtr } from "../../keyspace/entry";
 import { touched } from "../../keyspace/touched";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
@@ -10,7 +10,6 @@ import { argLength, argPtr } from "../../resp/frame";
 import {
   dictionaryAdd,
   dictionaryFind,
-  dictionaryFree,
   dictionaryLength,
   dictionaryNew,
   dictionaryRemove,
@@ -38,10 +37,7 @@ export function suggestionsCreate(db: u32): u32 {
   const wasOpen = undoSuspend();
   const dictionary = dictionaryNew();
   undoResume(wasOpen);
-  if (dictionary == 0) return 0;
-  const entry = collectionNew(db, argPtr(1), argLength(1), TYPE_SUGGESTIONS, ENCODING_RAW, dictionary);
-  if (entry == 0) dictionaryFree(dictionary);
-  return entry;
+  return collectionAdopt(db, argPtr(1), argLength(1), TYPE_SUGGESTIONS, ENCODING_RAW, dictionary);
 }
 
 export function suggestionsCount(entry: u32): u32 {

@@ -2,7 +2,15 @@
 import { allocCopy } from "../../base/blocks";
 import { free, usableSize } from "../../base/memory";
 import { undoResume, undoSuspend } from "../../keyspace/undo";
-import { leafAfter, leafElement, nodeCount, treeBytes, treeFirst, treeFreeInner } from "../../structures/btree";
+import {
+  leafAfter,
+  leafElement,
+  nodeCount,
+  treeBytes,
+  treeFirst,
+  treeFreeLeaves,
+  treeFreeRest,
+} from "../../structures/btree";
 import { NO_NODE, nodeAt } from "../../structures/hnsw/layout";
 import { graphBytes, graphCopy, graphFreeLast } from "../../structures/hnsw/nodes";
 import {
@@ -128,20 +136,10 @@ export function vectorSetFreeSome(set: u32, limit: u32): bool {
 /** Frees about `limit` leaves, and all the rest with the last. */
 function freeNames(set: u32, limit: u32): bool {
   const root = load<u32>(set, SET_NAMES);
-  let leaf = load<u32>(set, SET_LEAF);
-  if (leaf == 0) leaf = treeFirst(root);
-  for (let i: u32 = 0; leafAfter(leaf) != 0; i++) {
-    const after = leafAfter(leaf);
-    if (i == limit) {
-      store<u32>(set, leaf, SET_LEAF);
-      return true;
-    }
-    free(leaf);
-    leaf = after;
-  }
-  // The root is the leaf itself, unless there are inner nodes.
-  if (root != leaf) treeFreeInner(root);
-  free(leaf);
+  const leaf = treeFreeLeaves(root, load<u32>(set, SET_LEAF), limit);
+  store<u32>(set, leaf, SET_LEAF);
+  if (leafAfter(leaf) != 0) return true;
+  treeFreeRest(root, leaf);
   setFree(set);
   return false;
 }

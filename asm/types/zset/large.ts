@@ -46,9 +46,11 @@ import {
   leafAfter,
   leafElement,
   nodeCount,
+  TREE_RECORDS,
   treeBytes,
   treeFirst,
-  treeFreeInner,
+  treeFreeLeaves,
+  treeFreeRest,
   treeInsert,
   treeNeighbour,
   treeNew,
@@ -56,7 +58,6 @@ import {
   treeRemoveFound,
   treeRescored,
   treeSelect,
-  TREE_RECORDS,
 } from "../../structures/btree";
 
 const LARGE_BYTES: u32 = 16;
@@ -274,21 +275,10 @@ export function largeRemoveRange(large: u32, start: u32, count: u32): bool {
 export function largeFreeSome(large: u32, limit: u32): bool {
   const root = largeRoot(large);
   const hasMore = walkFreeSome(largeDict(large), limit);
-  let leaf = load<u32>(large, 8);
-  if (leaf == 0) leaf = treeFirst(root);
-  let leaves: u32 = hasMore ? limit / ELEMENTS_A_LEAF : 0xffffffff;
-  // The last one stays, so that there is one to go on from.
-  while (leaves != 0 && leafAfter(leaf) != 0) {
-    const after = leafAfter(leaf);
-    free(leaf);
-    leaf = after;
-    leaves--;
-  }
+  const leaf = treeFreeLeaves(root, load<u32>(large, 8), hasMore ? limit / ELEMENTS_A_LEAF : u32.MAX_VALUE);
   store<u32>(large, leaf, 8);
   if (hasMore) return true;
-  // The root is the leaf itself, unless there are inner nodes.
-  if (root != leaf) treeFreeInner(root);
-  free(leaf);
+  treeFreeRest(root, leaf);
   free(large);
   return false;
 }

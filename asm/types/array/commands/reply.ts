@@ -22,7 +22,6 @@ import {
 } from "../array";
 import {
   ARRAY_CURSOR,
-  arrayBits,
   arrayCount,
   arrayIsPaged,
   arrayOf,
@@ -164,9 +163,4 @@ export function replyPair(index: u64, word: u64): void {
   replyArray(2);
   replyIndex(index);
   replyWord(word);
-}
-
-/** Places of a slice of the array. */
-export function arraySliceSize(entry: u32): u32 {
-  return 1 << arrayBits(arrayOf(entry));
 }

@@ -3,7 +3,7 @@
  * and then an undo log must be open to take back what they have done; those that
  * only delete need none, unless the array is paged.
  */
-import { collectionNew } from "../../../keyspace/collection";
+import { collectionAdopt } from "../../../keyspace/collection";
 import { touched } from "../../../keyspace/touched";
 import { put64, undoReserve } from "../../../keyspace/undo";
 import { argLength, argPtr, frameArgc } from "../../../resp/frame";
@@ -14,24 +14,12 @@ import {
   arrayPut,
 } from "../array";
 import { ARRAY_CURSOR, arrayOf, INDEX_MAX, NOWHERE } from "../layout";
-import { arrayFreeSome } from "../mod";
 import { indexAt } from "./indexes";
 import { ENCODING_SLICED_ARRAY, TYPE_ARRAY } from "../tag";
 
 /** The key, which is not there, holds an array of nothing; 0 when out of memory. */
 export function arrayCreate(db: u32, key: u32, keyLength: u32): u32 {
-  const array = arrayNew();
-  if (array == 0) return 0;
-  const entry = collectionNew(
-    db,
-    key,
-    keyLength,
-    TYPE_ARRAY,
-    ENCODING_SLICED_ARRAY,
-    array,
-  );
-  if (entry == 0) arrayFreeSome(ENCODING_SLICED_ARRAY, array, 1);
-  return entry;
+  return collectionAdopt(db, key, keyLength, TYPE_ARRAY, ENCODING_SLICED_ARRAY, arrayNew());
 }
 
 /** Whether the arguments from `first` on fit from an index on. */
@@ -102,23 +90,20 @@ export function arraySeek(db: u32, entry: u32, argument: u32): bool {
 
 /** ARDEL: how many of the indexes from argument 2 on had values. */
 export function arrayDeleteIndexes(db: u32, entry: u32): f64 {
-  let deleted: f64 = 0;
-  for (let i: u32 = 2; i < frameArgc; i++) {
-    const index = indexAt(i);
-    const one = arrayCut(arrayOf(entry), index, index);
-    if (one < 0) return -1;
-    deleted += one;
-  }
-  if (deleted != 0) touched(db, entry, <u32>deleted);
-  return deleted;
+  return deleteRanges(db, entry, 1);
 }
 
 /** ARDELRANGE: how many values there were in the ranges from argument 2 on. */
 export function arrayDeleteRanges(db: u32, entry: u32): f64 {
+  return deleteRanges(db, entry, 2);
+}
+
+/** Deletes the ranges from argument 2 on, each of which takes `step` arguments. */
+function deleteRanges(db: u32, entry: u32, step: u32): f64 {
   let deleted: f64 = 0;
-  for (let i: u32 = 2; i < frameArgc; i += 2) {
+  for (let i: u32 = 2; i < frameArgc; i += step) {
     const from = indexAt(i);
-    const to = indexAt(i + 1);
+    const to = step == 1 ? from : indexAt(i + 1);
     const some = arrayCut(
       arrayOf(entry),
       min<u64>(from, to),

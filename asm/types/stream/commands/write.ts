@@ -1,6 +1,6 @@
 /** Commands that change the entries of a stream, or its IDs. */
 import { nowMs } from "../../../keyspace/clock";
-import { collectionNew } from "../../../keyspace/collection";
+import { collectionAdopt, collectionNew } from "../../../keyspace/collection";
 import { dirtyAdd, touched } from "../../../keyspace/touched";
 import {
   put64,
@@ -117,11 +117,7 @@ function addTo(
 
 /** The key, which is not there, holds an empty stream; 0 when out of memory. */
 export function streamCreate(db: u32, key: u32, keyLength: u32): u32 {
-  const stream = streamNew();
-  if (stream == 0) return 0;
-  const entry = collectionNew(db, key, keyLength, TYPE_STREAM, ENCODING_STREAM, stream);
-  if (entry == 0) streamFreeSome(0, stream, FREE_ALL);
-  return entry;
+  return collectionAdopt(db, key, keyLength, TYPE_STREAM, ENCODING_STREAM, streamNew());
 }
 
 /**

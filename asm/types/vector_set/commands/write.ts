@@ -2,14 +2,13 @@
  * Commands that change vector sets. Where they tell that memory ran out, an undo log
  * must be open to take back what they have done; removing needs none.
  */
-import { collectionNew } from "../../../keyspace/collection";
+import { collectionAdopt } from "../../../keyspace/collection";
 import { ENCODING_RAW } from "../../../keyspace/entry";
 import { touched } from "../../../keyspace/touched";
 import { entryRest } from "../../../paged/layout";
 import { argLength, argPtr } from "../../../resp/frame";
 import { NO_NODE } from "../../../structures/hnsw/layout";
 import { setCount } from "../layout";
-import { vectorSetFreeSome } from "../mod";
 import { TYPE_VECTOR_SET } from "../tag";
 import { setAdd, setAttributes, setFind, setNew, setRemove, setReplace } from "../vector_set";
 
@@ -26,17 +25,7 @@ export function vectorSetCreate(
   input: u32,
 ): u32 {
   const set = setNew(dimension, quantisation, m, input, 0);
-  if (set == 0) return 0;
-  const entry = collectionNew(
-    db,
-    key,
-    keyLength,
-    TYPE_VECTOR_SET,
-    ENCODING_RAW,
-    set,
-  );
-  if (entry == 0) while (vectorSetFreeSome(set, 1));
-  return entry;
+  return collectionAdopt(db, key, keyLength, TYPE_VECTOR_SET, ENCODING_RAW, set);
 }
 
 /**
