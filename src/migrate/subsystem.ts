@@ -10,7 +10,7 @@ export const MIGRATE: Subsystem = {
   attach(server): void {
     const { inTransit } = server.provide(new Migrations(server));
     const awaitsKeys: Check = (client, entry) =>
-      inTransit.holdsUp(client, entry) ? inTransit : undefined;
+      inTransit.holdsUp(client, entry) ? inTransit.waiting : undefined;
     server.admission.add({
       name: "keys in transit",
       phase: "transfers",
@@ -19,7 +19,7 @@ export const MIGRATE: Subsystem = {
       holdsWoken: awaitsKeys,
     });
   },
-  cron: (server) => server.get(Migrations).cron(),
+  cron: (server) => server.get(Migrations).targets.cron(),
   delaysShutdown(server, retry): boolean {
     const { inTransit } = server.get(Migrations);
     // Keys that have arrived, but are not deleted yet, would be in both places.

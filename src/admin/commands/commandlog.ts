@@ -9,7 +9,12 @@ import {
   oneOf,
   token,
 } from "../../framework/spec.ts";
-import { countOrReply, replyEntry } from "./slowlog.ts";
+import {
+  countOrReply,
+  replyEntry,
+  slowlogLen,
+  slowlogReset,
+} from "./slowlog.ts";
 
 const TYPE = oneOf("type", [
   token("slow", "SLOW"),
@@ -31,31 +36,19 @@ const commandlogGet: CommandSpec = {
 };
 
 const commandlogLen: CommandSpec = {
-  name: "len",
+  ...slowlogLen,
   summary: "Counts the entries of one log.",
   since: "8.1.0",
-  group: "server",
-  complexity: "O(1)",
   arity: 3,
-  flags: ["admin", "loading", "stale"],
-  tips: [
-    "request_policy:all_nodes",
-    "response_policy:agg_sum",
-    "nondeterministic_output",
-  ],
   arguments: [TYPE],
   handler: lenHandler,
 };
 
 const commandlogReset: CommandSpec = {
-  name: "reset",
+  ...slowlogReset,
   summary: "Empties one log.",
   since: "8.1.0",
-  group: "server",
-  complexity: "O(N) for N entries",
   arity: 3,
-  flags: ["admin", "loading", "stale"],
-  tips: ["request_policy:all_nodes", "response_policy:all_succeeded"],
   arguments: [TYPE],
   handler: resetHandler,
 };

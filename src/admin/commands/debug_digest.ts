@@ -20,12 +20,6 @@ const ALL = 0;
 const KEY = 1;
 const WORDS = 5;
 
-function put(core: Core, bytes: Uint8Array): number {
-  const ptr = core.putBytes(bytes);
-  if (ptr === 0) throw new OutOfMemory();
-  return ptr;
-}
-
 function hexOf({ x }: Core, digest: number): string {
   const words = Array.from(
     { length: WORDS },
@@ -36,12 +30,14 @@ function hexOf({ x }: Core, digest: number): string {
 
 /** Adds an entry's type, value and whether it expires; not its key. */
 function addValue(call: Call, entry: number): void {
-  const { core, x } = call;
+  const { core, keyspace, x } = call;
+  const put = (bytes: Uint8Array): number =>
+    keyspace.need(core.putBytes(bytes));
   if (x.valueDigest(KEY, entry) === 0) throw new OutOfMemory();
   const bytes = typeOfEntry(x, entry).digestBytes?.(call, entry);
-  if (bytes !== undefined) x.digestMix(KEY, put(core, bytes), bytes.length);
+  if (bytes !== undefined) x.digestMix(KEY, put(bytes), bytes.length);
   if (x.expiryOf(entry) < 0n) return;
-  x.digestXor(KEY, put(core, EXPIRES), EXPIRES.length);
+  x.digestXor(KEY, put(EXPIRES), EXPIRES.length);
 }
 
 /** Adds a key with its value to the digest of all. */

@@ -22,17 +22,22 @@ import {
   token,
 } from "../../framework/spec.ts";
 
-const SPECIAL = ["request_policy:special"];
+/** The facts that most subcommands share. */
+const SUBCOMMAND = {
+  since: "8.6.0",
+  group: "server",
+  complexity: "O(1)",
+  arity: 2,
+  flags: ["admin", "noscript"],
+  tips: ["request_policy:special"],
+} satisfies Partial<CommandSpec>;
 
 const hotkeysGet: CommandSpec = {
+  ...SUBCOMMAND,
   name: "get",
   summary:
     "Reports the hottest keys of the session or, without one, those that hotkeys-top-k tracks.",
-  since: "8.6.0",
-  group: "server",
   complexity: "O(K log K) for K tracked keys",
-  arity: 2,
-  flags: ["admin", "noscript"],
   tips: [
     "nondeterministic_output",
     "request_policy:special",
@@ -42,26 +47,17 @@ const hotkeysGet: CommandSpec = {
 };
 
 const hotkeysReset: CommandSpec = {
+  ...SUBCOMMAND,
   name: "reset",
   summary: "Discards what has been measured.",
-  since: "8.6.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["admin", "noscript"],
-  tips: SPECIAL,
   handler: resetHandler,
 };
 
 const hotkeysStart: CommandSpec = {
+  ...SUBCOMMAND,
   name: "start",
   summary: "Begins a session that ranks keys by CPU time or network bytes.",
-  since: "8.6.0",
-  group: "server",
-  complexity: "O(1)",
   arity: -2,
-  flags: ["admin", "noscript"],
-  tips: SPECIAL,
   arguments: [
     block("metrics", [
       integer("count"),
@@ -80,14 +76,9 @@ const hotkeysStart: CommandSpec = {
 };
 
 const hotkeysStop: CommandSpec = {
+  ...SUBCOMMAND,
   name: "stop",
   summary: "Ends the session and keeps its results.",
-  since: "8.6.0",
-  group: "server",
-  complexity: "O(1)",
-  arity: 2,
-  flags: ["admin", "noscript"],
-  tips: SPECIAL,
   handler: stopHandler,
 };
 

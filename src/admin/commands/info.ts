@@ -72,7 +72,8 @@ export const OWN_SECTIONS: readonly InfoSection[] = [
     title: "JSON",
     isDefault: true,
     isPresent: ({ json }) => json.count > 0,
-    write: writeJson,
+    // Documents in memory, which other servers may not be able to take over.
+    write: (out, { json }) => out.field("json_documents", json.count),
   },
   {
     title: "Datatypes",
@@ -149,11 +150,6 @@ export class InfoSections {
 
 function writeKeyspace(out: InfoOutput, services: Services): void {
   writeLines(out, keyspaceLines(services));
-}
-
-/** JSON documents in memory, which other servers may not be able to take over. */
-function writeJson(out: InfoOutput, { json }: Services): void {
-  out.field("json_documents", json.count);
 }
 
 /** Values by the names of their fields; all are byte strings. */

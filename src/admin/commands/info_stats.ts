@@ -151,7 +151,7 @@ function writeRemovals(out: InfoOutput, services: Services): void {
 function writeForks(out: InfoOutput, services: Services): void {
   out.field("latest_fork_usec", 0);
   out.field("total_forks", services.stats.backgroundSaves);
-  out.field("migrate_cached_sockets", services.get(Migrations).connectionCount);
+  out.field("migrate_cached_sockets", services.get(Migrations).targets.count);
   out.field(
     "slave_expires_tracked_keys",
     services.get(Replication).ownExpiries,

@@ -23,7 +23,7 @@ const slowlogGet: CommandSpec = {
   handler: slowlogGetHandler,
 };
 
-const slowlogLen: CommandSpec = {
+export const slowlogLen: CommandSpec = {
   name: "len",
   summary: "Counts the logged slow commands.",
   since: "2.2.12",
@@ -39,7 +39,7 @@ const slowlogLen: CommandSpec = {
   handler: (call) => call.reply.integer(call.services.commandLogs.slow.length),
 };
 
-const slowlogReset: CommandSpec = {
+export const slowlogReset: CommandSpec = {
   name: "reset",
   summary: "Empties the slow log.",
   since: "2.2.12",

@@ -41,7 +41,8 @@ export class KeysInTransit {
   readonly #interest: KeyInterest;
   readonly #onChange: () => void;
   readonly #loads = new Set<Load>();
-  readonly #waiting = new WaitQueue("migrate");
+  /** The clients whose commands are held up until keys have arrived. */
+  readonly waiting: WaitQueue = new WaitQueue("migrate");
   /** Called once when there are none, before anybody can send more. */
   whenEmpty: (() => void) | undefined = undefined;
 
@@ -76,19 +77,14 @@ export class KeysInTransit {
       this.whenEmpty = undefined;
       whenEmpty?.();
     }
-    this.#waiting.resumeAll();
-  }
-
-  /** The client's command is held up until keys have arrived. */
-  add(client: Client): void {
-    this.#waiting.add(client);
+    this.waiting.resumeAll();
   }
 
   /** Whether the command in the current frame may concern keys on their way. */
   holdsUp(client: Client, entry: CommandEntry): boolean {
     if (this.isEmpty) return false;
     // Else those who wait for all keys to arrive might wait for ever.
-    if (entry.traits.transfersKeys && this.#waiting.size > 0) return true;
+    if (entry.traits.transfersKeys && this.waiting.size > 0) return true;
     const concerns = this.#concerns.bind(this);
     return someCommand(this.#core, client, entry, concerns) ?? true;
   }

@@ -62,29 +62,20 @@ interface Progress extends Delivery {
 /** The transfers of MIGRATE, and their connections. */
 export class Migrations {
   readonly inTransit: KeysInTransit;
+  readonly targets: Targets;
   readonly #server: Server;
-  readonly #targets: Targets;
   /** Set while a command is run again that could not be given a connection to `name`. */
   #failure: { readonly name: string; readonly problem: string } | undefined =
     undefined;
 
   constructor(server: Server) {
     this.#server = server;
-    this.#targets = new Targets(server.clock);
+    this.targets = new Targets(server.clock);
     this.inTransit = new KeysInTransit(
       server.core,
       server.changeLog.interest,
       () => server.updateAdmission(),
     );
-  }
-
-  /** The connections to other servers that are kept for the next time. */
-  get connectionCount(): number {
-    return this.#targets.count;
-  }
-
-  cron(): void {
-    this.#targets.cron();
   }
 
   /**
@@ -104,7 +95,7 @@ export class Migrations {
       return;
     }
     const name = targetName(shipment);
-    const target = this.#targets.take(name);
+    const target = this.targets.take(name);
     if (target === undefined) {
       if (this.#failure?.name === name) reply.error(this.#failure.problem);
       else this.#waitForConnection(client, entry, shipment);
@@ -112,7 +103,7 @@ export class Migrations {
     }
     const command = UnfinishedCommand.begin(call);
     if (command === undefined) {
-      this.#targets.give(target);
+      this.targets.give(target);
       return;
     }
     const { isCopy } = shipment;
@@ -146,7 +137,7 @@ export class Migrations {
     const name = targetName(shipment);
     const connecting = this.#connect(shipment).then((target) => {
       if (typeof target === "string") return { name, problem: target };
-      this.#targets.keep(target);
+      this.targets.keep(target);
     });
     this.#server.executor.postpone(client, entry, {
       add: () => {
@@ -199,7 +190,7 @@ export class Migrations {
     if (!isReused || progress.hasReplied || !progress.isBroken) return progress;
     const second = await this.#connect(order.shipment);
     if (typeof second === "string") return { keys: [], problem: second };
-    this.#targets.lend();
+    this.targets.lend();
     return await this.#tryOn(second, order);
   }
 
@@ -224,7 +215,7 @@ export class Migrations {
       progress.problem ??= lostWhile(progress.step);
     } finally {
       target.isReused = true;
-      this.#targets.give(target);
+      this.targets.give(target);
     }
     return progress;
   }

@@ -97,16 +97,10 @@ export function formatLine(
   timestampFormat: TimestampFormat,
 ): string {
   const time = timestamp(entry.timeMs, timestampFormat);
-  switch (format) {
-    case "logfmt":
-      return formatLogfmt(entry, time);
-    case "json":
-      return formatJson(entry, time);
-    default:
-      return `${entry.pid}:${entry.role} ${time} ${
-        MARKS[entry.level]
-      } ${entry.message}\n`;
-  }
+  if (format === "logfmt") return formatLogfmt(entry, time);
+  if (format === "json") return formatJson(entry, time);
+  const { pid, role, level, message } = entry;
+  return `${pid}:${role} ${time} ${MARKS[level]} ${message}\n`;
 }
 
 /** As in Valkey, what would end a value is replaced: not all readers know escapes. */

@@ -32,9 +32,7 @@ export class Rate {
   }
 
   get perSecond(): number {
-    let sum = 0;
-    for (const sample of this.#samples) sum += sample;
-    return sum / SAMPLES;
+    return this.#samples.reduce((sum, sample) => sum + sample) / SAMPLES;
   }
 }
 
@@ -88,7 +86,7 @@ class Counters {
   outputLimitDisconnections = 0;
   queryLimitDisconnections = 0;
   /** Errors by their first word, without the `-`. */
-  readonly errors = new Map<string, number>();
+  errors = new Map<string, number>();
   /** Runs of the background work, and what they took. */
   cronRuns = 0;
   cronMicroseconds = 0;
@@ -160,10 +158,7 @@ export class ServerStats extends Counters {
     this.#isMarked = false;
     if (this.#marked === undefined) return;
     this.errorReplies = this.#marked.replies;
-    this.errors.clear();
-    for (const [code, count] of this.#marked.errors) {
-      this.errors.set(code, count);
-    }
+    this.errors = new Map(this.#marked.errors);
   }
 
   /** Counts an error reply by its code. */

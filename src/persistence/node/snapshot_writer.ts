@@ -91,7 +91,9 @@ export class SnapshotWriter {
 
   /** Starts to write the RDB file in the background. */
   startFile(temporaryPath?: string, onFixed?: OnFixed): Background {
-    return this.start(this.#rdbFile(this.#fileOptions(temporaryPath, onFixed)));
+    const { core, files } = this.#server;
+    const options = this.#fileOptions(temporaryPath, onFixed);
+    return this.start(new RdbFile(core, files, options));
   }
 
   /** Starts to send an RDB to a sink. */
@@ -202,14 +204,9 @@ export class SnapshotWriter {
     const { core, files, keyspace: { types } } = this.#server;
     const { engine } = this.#storage;
     const options = this.#fileOptions();
-    if (engine === undefined) return this.#rdbFile(options);
+    if (engine === undefined) return new RdbFile(core, files, options);
     const parts = { core, types, keys: engine.keys, access: this.#access() };
     return new WholeFile(parts, files, options);
-  }
-
-  #rdbFile(options: RdbFileOptions): RdbFile {
-    const { core, files } = this.#server;
-    return new RdbFile(core, files, options);
   }
 
   #baseFile(options: BaseOptions): SnapshotFile {
@@ -221,7 +218,7 @@ export class SnapshotWriter {
     );
     const syncsIncrementally = values.aofRewriteIncrementalFsync;
     if (isRdb) {
-      return this.#rdbFile({
+      return new RdbFile(core, files, {
         ...this.#frameOptions(true),
         path,
         temporaryPath,

@@ -26,17 +26,10 @@ export class TransferSource implements RdbSource {
 
   async whenReadable(): Promise<void> {
     if (this.#bytes.length > 0 || this.#isOver) return;
-    try {
-      this.#bytes = await this.#transfer.next() ?? this.#end();
-    } catch {
-      // To the loader, a link that breaks is a file that is too short.
-      this.#end();
-    }
-  }
-
-  #end(): Uint8Array {
-    this.#isOver = true;
-    return this.#bytes;
+    // To the loader, a link that breaks is a file that is too short.
+    const bytes = await this.#transfer.next().catch(() => undefined);
+    if (bytes === undefined) this.#isOver = true;
+    else this.#bytes = bytes;
   }
 
   /** Whether the transfer has ended where the data did. */

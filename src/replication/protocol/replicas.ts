@@ -273,18 +273,16 @@ export class Replicas {
     if (this.#isRedisServer(link)) {
       this.#redisLeftMs = this.#parts.clock.nowMs();
     }
-    if (link.traits.isSnapshotChannel) this.#endTransfer(clientId);
+    if (link.traits.isSnapshotChannel) {
+      // It was a replica's second connection: now the first must tell how it is.
+      for (const first of this.#links.values()) {
+        if (first.traits.snapshotClientId === clientId) first.excuse();
+      }
+    }
     link.forget();
     for (const sync of this.#syncs) sync.remove(link);
     if (this.#links.size === 0) this.#aloneSinceMs = this.#parts.clock.nowMs();
     this.#parts.onChange();
-  }
-
-  /** The second connection of a replica is closed: now the first must tell how it is. */
-  #endTransfer(snapshotClientId: number): void {
-    for (const link of this.#links.values()) {
-      if (link.traits.snapshotClientId === snapshotClientId) link.excuse();
-    }
   }
 
   /**

@@ -414,10 +414,10 @@ Deno.test("a connection is kept for ten seconds, and replaced if the other side 
   await migrate("c");
   assert.equal(links.length, 2);
   source.nowMs += 9_000;
-  source.server.get(Migrations).cron();
+  source.server.get(Migrations).targets.cron();
   assert.equal(await kept(), "1");
   source.nowMs += 2_000;
-  source.server.get(Migrations).cron();
+  source.server.get(Migrations).targets.cron();
   assert.equal(await kept(), "0");
   assert.ok(links[1].near.isClosed);
   assert.equal(await there.send("EXISTS a b c"), ":3\r\n");
