@@ -19,8 +19,7 @@ export const PLAN_EXPANSION: u32 = 3;
 export const PLAN_NOT: u32 = 4;
 export const PLAN_OPTIONAL: u32 = 5;
 
-/** The results of `queryStep`. */
-export const SEARCH_DONE: u32 = 0;
+/** The results of `queryStep`, other than 0 at the end. */
 export const SEARCH_MORE: u32 = 1;
 export const SEARCH_OUT_OF_MEMORY: u32 = 2;
 export const SEARCH_TOO_MANY_POSITIONS: u32 = 3;

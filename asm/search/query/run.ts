@@ -1,7 +1,7 @@
 /** Runs a query over one segment after another, in steps of about a millisecond. */
 import { free } from "../../base/memory";
 import { allocZeroed } from "../arrays";
-import { SEARCH_DONE, SEARCH_MORE, SEARCH_OUT_OF_MEMORY, SEARCH_TOO_MANY_POSITIONS } from "../constants";
+import { SEARCH_MORE, SEARCH_OUT_OF_MEMORY, SEARCH_TOO_MANY_POSITIONS } from "../constants";
 import { addEffort, effort, resetEffort, STEP_EFFORT } from "../effort";
 import { Live } from "../live";
 import { needed, version } from "../pages";
@@ -81,7 +81,7 @@ export function queryMarks(handle: u32): u32 {
   return query.marks = needed(allocZeroed(bitmapBytes(query.live.limit)));
 }
 
-/** Evaluates further windows. Returns SEARCH_DONE, SEARCH_MORE or the reason for a failure. */
+/** Evaluates further windows. Returns 0 at the end, SEARCH_MORE or the reason for a failure. */
 export function queryStep(handle: u32, root: u32): u32 {
   const query = changetype<Query>(handle);
   const limit = query.live.limit;
@@ -109,7 +109,7 @@ export function queryStep(handle: u32, root: u32): u32 {
   query.workspace.releaseScratch();
   if (query.hasTooManyPositions) return SEARCH_TOO_MANY_POSITIONS;
   if (query.isOutOfMemory) return SEARCH_OUT_OF_MEMORY;
-  return query.position < limit ? SEARCH_MORE : SEARCH_DONE;
+  return query.position < limit ? SEARCH_MORE : 0;
 }
 
 function matchWindow(query: Query): bool {

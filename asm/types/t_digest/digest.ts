@@ -68,7 +68,7 @@ export function sortedCopy(digest: TDigest): TDigest | null {
 }
 
 /** Adds a centroid to one whose mean is not larger. */
-function bulkLoad(cluster: Centroid, next: Centroid): void {
+function absorb(cluster: Centroid, next: Centroid): void {
   cluster.weight += next.weight;
   let mean = cluster.mean + (next.mean - cluster.mean) * next.weight / cluster.weight;
   if (!isFinite(mean)) {
@@ -92,7 +92,7 @@ function joinNeighbours(digest: TDigest, scale: f64): void {
     const start = before / digest.weight;
     const end = (before + joined) / digest.weight;
     if (joined * scale <= min(start * (1 - start), end * (1 - end))) {
-      bulkLoad(cluster, next);
+      absorb(cluster, next);
       continue;
     }
     before += cluster.weight;

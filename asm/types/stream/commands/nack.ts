@@ -65,7 +65,7 @@ export function effectsGiveBack(
   for (let i = first; i < first + count; i++) {
     idParse(ID, argPtr(i), argLength(i));
     const pending = pendingFind(group, load<u64>(ID), load<u64>(ID, 8));
-    if (pending != 0) effectClaim( group, pending, i);
+    if (pending != 0) effectClaim(group, pending, i);
   }
 }
 
