@@ -7,6 +7,7 @@ import type { Platform } from "../../src/base/platform.ts";
 import { SystemClock } from "../../src/platform/clock.ts";
 import { NodeFiles } from "../../src/platform/node/files.ts";
 import type { Session } from "../../src/sharing/backend.ts";
+import { Backlog } from "../../src/sharing/backlog.ts";
 import type { OwnerMessage } from "../../src/sharing/messages.ts";
 import type { Database } from "../../src/sharing/node/database.ts";
 import type { Owner, Peer } from "../../src/sharing/owner.ts";
@@ -40,7 +41,7 @@ function localPort(owner: Owner, database: Database): OwnerPort {
   const peer: Peer = {
     kind: "local",
     send: (message) => onMessage(message),
-    whenRoom: () => undefined,
+    backlog: new Backlog(),
     close: () => void (isEnded = true),
   };
   const accept = (stream: Stream): void => database.accept(stream);

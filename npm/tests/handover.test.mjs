@@ -350,6 +350,58 @@ test("calls to a stopped owner end after the timeout, and later ones work", {
   await db.close();
 });
 
+test("stopped members make way for others, and lose no write", {
+  ...LIMIT,
+  skip: IS_WINDOWS,
+}, async () => {
+  const directory = temporary();
+  const config = { maxmemory: "24mb" };
+  const owner = await ownerOf(directory, undefined, { config });
+  const db = await open(directory);
+  const length = await db.setrange("long", 12_000_000, "v");
+  const members = Array.from(
+    { length: 4 },
+    () =>
+      program(`import process from "node:process";
+      import { open } from "aikv";
+      const db = await open(${JSON.stringify(directory)});
+      await db.rpush("items", "before " + process.pid);
+      const results = Promise.all([
+        db.get("long"),
+        db.rpush("items", "behind " + process.pid).catch(({ code }) => code),
+      ]);
+      setImmediate(() => {
+        console.log("stopping");
+        process.kill(process.pid, "SIGSTOP");
+      });
+      const [value, pushed] = await results;
+      console.log(value.length, typeof pushed === "number" ? "done" : pushed);
+      await db.close();`),
+  );
+  try {
+    for (const member of members) await member.printed(/stopping/);
+    assert.equal((await db.get("long")).length, length);
+    const redis = new Redis(db.ioredis);
+    assert.equal((await redis.get("long")).length, length);
+    redis.disconnect();
+    assert.match(await db.info("stats"), /evicted_clients:[1-4]\r/);
+  } finally {
+    for (const { pid } of members) process.kill(pid, "SIGCONT");
+  }
+  for (const { pid, ended } of members) {
+    const { output } = await ended;
+    assert.match(output, RegExp(`${length} (done|AIKV_OUTCOME_UNKNOWN)`));
+    const items = await db.lrange("items", 0, -1);
+    const count = (name) =>
+      items.filter((item) => item === `${name} ${pid}`).length;
+    assert.equal(count("before"), 1);
+    if (output.includes("done")) assert.equal(count("behind"), 1);
+    else assert.ok(count("behind") <= 1);
+  }
+  await db.close();
+  await owner.kill();
+});
+
 test("an owner whose socket is swept away makes another", {
   ...LIMIT,
   skip: IS_WINDOWS,

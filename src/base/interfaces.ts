@@ -247,6 +247,8 @@ export interface Stream {
   mustDrain?(done: () => void): boolean;
   /** Called when the commands of this stream may have run out or begun to wait, possibly within a turn. */
   readonly onPause?: () => void;
+  /** Whether a send waits although the peer has not stalled. */
+  readonly isDelayed?: () => boolean;
   close(): void;
   /** A number for `fd=`: it is not the real descriptor. */
   readonly descriptor: number;

@@ -1,5 +1,6 @@
 /** The server, as the owner's half of the sharing protocol sees it. */
 
+import type { Backlog, BacklogRoom } from "./backlog.ts";
 import type { Call } from "./calls.ts";
 import type { ConnectionState, StateChange } from "./connection_state.ts";
 import type { ErrorWords } from "./errors.ts";
@@ -8,8 +9,8 @@ import type { OptionTexts } from "./settings.ts";
 
 /** What happens to a member's connections, besides replies. */
 export interface SessionEvents {
-  /** A promise while the member is far behind, and no more output is to be taken. */
-  whenRoom(): Promise<void> | undefined;
+  /** Says when output may be taken from the server. */
+  readonly backlog: Pick<Backlog, "whenRoom" | "isStalled">;
   /** Bytes for a `client` that are no reply, valid during the call. */
   onPush(connection: number, bytes: Uint8Array): void;
   /** Only within `checkpoint`. */
@@ -18,6 +19,8 @@ export interface SessionEvents {
   onClosed(connection: number): void;
   /** A call may have blocked, or the session may have settled, without a reply. */
   onPause(): void;
+  /** The same for calls that need no messages, and after their last replies. */
+  onLocalPause(): void;
 }
 
 /** The connections of one member. Unless that is local, their replies do not wait for the log. */
@@ -40,6 +43,7 @@ export interface Session {
 export interface Backend extends Gate {
   /** The longest that closing waits for the calls that were made before it. */
   readonly closeTimeoutMs: number;
+  readonly room: BacklogRoom;
   /** Makes the data at least so durable. */
   meet(demands: OptionTexts, done: (error?: ErrorWords) => void): void;
   openSession(isLocal: boolean, events: SessionEvents): Session;

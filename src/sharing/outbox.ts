@@ -1,6 +1,7 @@
 /** The events of one session on their way to its member. They leave when the log has their writes. */
 
 import { Queue } from "../base/queue.ts";
+import type { Backlog } from "./backlog.ts";
 import type { Call } from "./calls.ts";
 import { encode } from "./codec.ts";
 import type { ErrorWords } from "./errors.ts";
@@ -9,8 +10,6 @@ import type { Event, Progress } from "./messages.ts";
 
 /** Longer replies are not logged, so a kill leaves their calls in doubt. */
 const RECORD_BYTES_MAX = 64 * 1024;
-/** With more bytes waiting, the session takes no more output from the server. */
-const HELD_BYTES_MAX = 1024 * 1024;
 
 /** The reply gate of the server. */
 export interface Gate {
@@ -32,13 +31,11 @@ interface Sealed {
 
 export class Outbox {
   readonly #gate: Gate;
+  readonly #backlog: Backlog;
   readonly #send: (progress: Progress) => void;
   #events: Event[] = [];
   #bytes = 0;
   #isSecret = false;
-  /** The bytes of those events, and of the unsent messages. */
-  #heldBytes = 0;
-  #room: PromiseWithResolvers<void> | undefined = undefined;
   #mayHaveWritten = false;
   /** That of the gate, at the first of the events. */
   #discardCount = 0;
@@ -48,8 +45,13 @@ export class Outbox {
   #isRecordDue = true;
   #wasComplete = true;
 
-  constructor(gate: Gate, send: (progress: Progress) => void) {
+  constructor(
+    gate: Gate,
+    backlog: Backlog,
+    send: (progress: Progress) => void,
+  ) {
     this.#gate = gate;
+    this.#backlog = backlog;
     this.#send = send;
   }
 
@@ -62,19 +64,13 @@ export class Outbox {
     return this.#isRecordDue || !this.#wasComplete;
   }
 
-  /** A promise while much waits here. */
-  whenRoom(): Promise<void> | undefined {
-    if (this.#heldBytes <= HELD_BYTES_MAX) return undefined;
-    return (this.#room ??= Promise.withResolvers()).promise;
-  }
-
   add(event: Event, call?: Pick<Call, "mayWrite" | "isSecret">): void {
     if (this.#events.push(event) === 1) {
       this.#discardCount = this.#gate.discardCount;
     }
     const bytes = "bytes" in event ? event.bytes.length : 0;
     this.#bytes += bytes;
-    this.#heldBytes += bytes;
+    this.#backlog.hold(bytes);
     if (call?.isSecret) this.#isSecret = true;
     if (call?.mayWrite) this.#mayHaveWritten = true;
   }
@@ -108,11 +104,9 @@ export class Outbox {
     sealed.isReleased = true;
     while (unsent.first?.isReleased) {
       const { bytes, progress } = unsent.shift();
-      this.#heldBytes -= bytes;
       this.#send(progress);
+      this.#backlog.release(bytes);
     }
-    this.#room?.resolve();
-    this.#room = undefined;
   }
 
   #discard(sealed: Sealed): void {

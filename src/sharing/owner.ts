@@ -8,6 +8,7 @@
  */
 
 import type { SetTimer } from "../base/platform.ts";
+import type { Backlog } from "./backlog.ts";
 import { type Call, isEndless } from "./calls.ts";
 import { isSubscribed } from "./connection_state.ts";
 import { type ErrorWords, wordsOf } from "./errors.ts";
@@ -31,9 +32,11 @@ import {
 export interface Peer {
   /** `own` is the member whose `close()` ends the database, and `local` is that in this thread. */
   readonly kind: "other" | "own" | "local";
+  readonly backlog: Backlog;
+  /** Takes over the bytes of the message's events. */
   send(message: OwnerMessage): void;
-  /** A promise while the member is far behind. */
-  whenRoom(): Promise<void> | undefined;
+  /** Frees what is unsent. The member finds its stream ended. */
+  abort?(): void;
   /** What was sent still leaves. */
   close(): void;
 }
@@ -84,6 +87,7 @@ export class Owner {
   #cancelGrace: () => void = () => {};
   /** Annotations for the next write of the log. */
   #lines = "";
+  #change: PromiseWithResolvers<void> | undefined = undefined;
 
   constructor(parts: OwnerParts) {
     this.#parts = parts;
@@ -183,7 +187,7 @@ export class Owner {
       presence,
       lastSession,
       session: backend.openSession(peer.kind === "local", {
-        whenRoom: () => attachment.outbox.whenRoom() ?? peer.whenRoom(),
+        backlog: peer.backlog,
         onPush: (of, bytes) => note({ kind: "push", of, bytes: bytes.slice() }),
         onState: (of, change) => {
           attachment.outbox.add({ kind: "state", of, change });
@@ -191,11 +195,13 @@ export class Owner {
         },
         onClosed: (of) => note({ kind: "closed", of }),
         onPause: () => this.#sealSoon(attachment),
+        onLocalPause: () => this.#noteChange(),
       }),
       // After a fatal error, the server may still confirm what it has failed to write.
-      outbox: new Outbox(backend, (progress) => {
+      outbox: new Outbox(backend, peer.backlog, (progress) => {
         if (this.#phase !== "ended") peer.send(progress);
         if (attachment.cancelEnd) this.#sealSoon(attachment);
+        this.#noteChange();
       }),
       isSubscriber: false,
       isSealDue: false,
@@ -204,7 +210,11 @@ export class Owner {
     };
     this.#attachments.set(peer, attachment);
     if (peer.kind !== "local") backend.annotateLog();
-    if (peer.kind === "other") this.#tellMembers();
+    if (peer.kind === "other") {
+      // The own member is never dropped, so nobody may wait for it to read.
+      peer.backlog.enter(backend.room);
+      this.#tellMembers();
+    }
     peer.send({
       kind: "welcome",
       session: attachment.id,
@@ -297,6 +307,7 @@ export class Owner {
     attachment.isSealDue = true;
     this.#parts.defer(() => {
       attachment.isSealDue = false;
+      this.#noteChange();
       const { peer, session, outbox, cancelEnd } = attachment;
       if (
         this.#phase === "ended" || this.#attachments.get(peer) !== attachment
@@ -367,6 +378,21 @@ export class Owner {
     if (attachment !== undefined) this.#detach(attachment);
   }
 
+  get backlogs(): Backlog[] {
+    return Array.from(this.#attachments.keys(), ({ backlog }) => backlog);
+  }
+
+  /** Ends another member's session as a kill of the owner would. False for the own member. */
+  drop(backlog: Backlog): boolean {
+    const attachment = this.#others.find(({ peer }) =>
+      peer.backlog === backlog
+    );
+    if (attachment === undefined) return false;
+    this.#detach(attachment);
+    attachment.peer.abort?.();
+    return true;
+  }
+
   #detach(attachment: Attachment, last?: OwnerMessage): void {
     const { peer, session } = attachment;
     const isEnded = this.#phase === "ended";
@@ -375,6 +401,8 @@ export class Owner {
     this.#attachments.delete(peer);
     if (last !== undefined) peer.send(last);
     peer.close();
+    peer.backlog.close();
+    this.#noteChange();
     if (isEnded) return;
     session.close();
     this.#publishSubscribers();
@@ -401,6 +429,16 @@ export class Owner {
     );
   }
 
+  /** Resolves when `isSettled` or `flush` may have another result. */
+  changed(): Promise<void> {
+    return (this.#change ??= Promise.withResolvers()).promise;
+  }
+
+  #noteChange(): void {
+    this.#change?.resolve();
+    this.#change = undefined;
+  }
+
   /** Whether every member has been sent all that has happened. */
   flush(): boolean {
     return [...this.#attachments.values()]
@@ -425,6 +463,7 @@ export class Owner {
     this.#backend = undefined;
     this.#cancelGrace();
     this.#deferred = [];
+    this.#noteChange();
     for (const attachment of this.#others) {
       const lastDoubtfulId = attachment.lastRunId;
       this.#detach(attachment, { kind: "bye", lastDoubtfulId });

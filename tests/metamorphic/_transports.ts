@@ -87,7 +87,10 @@ function library(replaces: Transport["replaces"]): Transport {
         connect: (membership) =>
           new OwnConnection(server, () => new Error("lost"), membership),
       };
-      const session = new ServerSession(host, true, { onClosed() {} });
+      const session = new ServerSession(host, true, {
+        onClosed() {},
+        onLocalPause() {},
+      });
       using _ = { [Symbol.dispose]: () => session.close() };
       const link = {
         pacer: { busyCount: 0 },

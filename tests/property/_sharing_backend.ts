@@ -69,6 +69,8 @@ export class ListBackend {
     look();
   }
 
+  room = { hold() {}, release() {}, whenRoom() {} };
+
   openSession() {
     const own = new Set();
     return {

@@ -1,6 +1,7 @@
 /** Processes that share a directory, in virtual time. Their messages pass through the codec. */
 
 import { decode, encode } from "../../src/sharing/codec.ts";
+import { Backlog } from "../../src/sharing/backlog.ts";
 import { Member } from "../../src/sharing/member.ts";
 import { Owner } from "../../src/sharing/owner.ts";
 import { firstSettings } from "../../src/sharing/settings.ts";
@@ -144,7 +145,7 @@ export class SharingProcess {
     const peer = {
       kind,
       send: down.send,
-      whenRoom() {},
+      backlog: new Backlog(),
       close: () => void (peer.isClosed = true, down.end()),
     };
     const port = {

@@ -34,6 +34,7 @@ const SHORT_TURN_BYTES = 8 * 1024;
 
 /** A connection, as the room sees it. */
 export interface RoomUser extends Holder {
+  readonly client: Client;
   /** Whether it has a long query or reply of its own, or a command that is yet to run. */
   readonly holdsRoom: boolean;
 }
@@ -66,6 +67,8 @@ export class BufferRoom {
   turnBytes: number = OUTPUT_STALL_BYTES;
   /** The messages of the subscribers, monitors and tracking clients that are far behind. */
   readonly unreadMessages: ByteTally = new ByteTally();
+  /** Looks for stalled holders that are no clients. */
+  onCron: () => void = () => {};
   readonly #services: Services;
   readonly #clientEviction: ClientEviction;
   readonly #users: () => RoomUsers;
@@ -104,6 +107,11 @@ export class BufferRoom {
 
   get isShort(): boolean {
     return this.#services.transient.usedBytes >= this.bytesMax;
+  }
+
+  /** Whether clients wait for memory to be given back. */
+  get isContended(): boolean {
+    return this.#waiting.size > 0 && this.isShort;
   }
 
   /** Whether the room is exceeded by as much again as a full server has. */
@@ -231,6 +239,7 @@ export class BufferRoom {
 
   /** Notices what no event reports: stalled clients, and memory that others have freed. */
   cron(): void {
+    this.onCron();
     this.wake();
     this.#limitTurns();
     if (this.#waiting.size > 0 || this.#isTight) return this.#evictStalled();
@@ -255,8 +264,7 @@ export class BufferRoom {
     const isQueueStuck = stalled.some((user) => user === this.#debtor);
     for (const user of stalled) {
       const isWaiting = this.isWaiting(user);
-      const isInTheWay = this.isShort && this.#waiting.size > 0;
-      if (!isInTheWay && bytes <= this.bytesMax) return;
+      if (!this.isContended && bytes <= this.bytesMax) return;
       if (isWaiting && !isQueueStuck) continue;
       if (user.client.isNoEvict && user !== this.#debtor) continue;
       bytes -= user.stuckBytes;

@@ -123,9 +123,15 @@ export class Connection implements ClientPort, SendingConnection, RoomUser {
       (this.client.forwarded?.copiedBytes ?? 0) >= LONG_BUFFER_BYTES;
   }
 
+  get movedBytes(): number {
+    const { netInputBytes, netOutputBytes, streamedBytes } = this.client;
+    return netInputBytes + netOutputBytes + streamedBytes;
+  }
+
   get stuckBytes(): number {
     const { client } = this;
-    if (client.isReplica || this.#sender.isDelayed) return 0;
+    const isDelayed = this.#sender.isDelayed || this.stream.isDelayed?.();
+    if (client.isReplica || isDelayed) return 0;
     const unread = this.outputBytes();
     const waitsForServer = client.forwarded?.isBusy === true ||
       client.wait !== undefined && client.wait.state !== "blocked";

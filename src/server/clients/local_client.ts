@@ -61,8 +61,10 @@ export class LocalClient {
   onPause: () => void = () => {};
   /** Takes all output in place of the requests. The bytes are valid during the call. */
   onOutput: ((bytes: Uint8Array) => void) | undefined = undefined;
-  /** Asked before output is taken. Until a result resolves, that stays in the core's memory. */
-  whenRoom: () => Promise<void> | undefined = () => undefined;
+  /** Asked before output is taken, with the length of a new block. Until a result resolves, that stays in the core's memory. */
+  whenRoom: (bytes: number) => Promise<void> | undefined = () => undefined;
+  /** Whether such a wait is the fault of whoever gets the output. */
+  isStalled: () => boolean = () => true;
   readonly #server: LocalHost;
   readonly #requests = new Queue<Request>();
   readonly #scanner = new ReplyScanner();
@@ -99,10 +101,11 @@ export class LocalClient {
       write: async (bytes) => {
         if (this.onOutput === undefined) this.lastWords = bytes.slice();
         else this.onOutput(bytes);
-        await this.whenRoom();
+        await this.whenRoom(0);
         return bytes.length;
       },
       onPause: () => this.onPause(),
+      isDelayed: () => this.#isHolding && !this.isStalled(),
       close: () => this.#end(),
     };
     this.client = server.clients.accept(stream, isOwner);
@@ -207,7 +210,7 @@ export class LocalClient {
   }
 
   #take(bytes: Uint8Array, done: (count: number) => void): void {
-    let room = this.whenRoom();
+    let room = this.whenRoom(bytes.length);
     if (room !== undefined) return this.#hold(room, done, 0);
     this.onOutput?.(bytes);
     let start = this.onOutput === undefined ? 0 : bytes.length;
@@ -225,7 +228,7 @@ export class LocalClient {
         this.#pieces = [];
       }
       room = this.#answer(reply);
-      if (end < bytes.length) room ??= this.whenRoom();
+      if (end < bytes.length) room ??= this.whenRoom(0);
       if (room !== undefined) return this.#hold(room, done, end);
       start = end;
     }

@@ -1,7 +1,5 @@
 /** Finds the clients that keep transient memory without reading or sending. */
 
-import type { Client } from "../../framework/client.ts";
-
 /** A client has stalled if it has not moved `PROGRESS_BYTES` in this time. */
 export const STALL_MS = 5000;
 const PROGRESS_BYTES = 64 * 1024;
@@ -10,7 +8,8 @@ const LOOK_MS_MAX = 1000;
 
 /** A connection that may keep transient memory. */
 export interface Holder {
-  readonly client: Client;
+  /** All bytes that it has sent and received. */
+  readonly movedBytes: number;
   /** The bytes that it keeps until its peer reads or sends; 0 if they are few, or it waits for the server. */
   readonly stuckBytes: number;
 }
@@ -35,8 +34,7 @@ export class StallWatch<One extends Holder> {
     this.#progress = new Map();
     for (const holder of holders) {
       if (holder.stuckBytes === 0) continue;
-      const { netInputBytes, netOutputBytes, streamedBytes } = holder.client;
-      const bytes = netInputBytes + netOutputBytes + streamedBytes;
+      const bytes = holder.movedBytes;
       let progress = before.get(holder);
       if (progress === undefined || bytes - progress.bytes >= PROGRESS_BYTES) {
         progress = { bytes, idleMs: 0 };

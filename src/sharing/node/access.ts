@@ -1,7 +1,6 @@
 /** The access of the program that has started a server, whatever its passwords and users are. */
 
 import { User, userWithRights } from "../../acl/mod.ts";
-import { sleep } from "../../base/sleep.ts";
 import type { Client } from "../../framework/client.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import { Scripting } from "../../scripting/node/scripting.ts";
@@ -9,9 +8,6 @@ import { LocalClient } from "../../server/clients/local_client.ts";
 import { userContext } from "../../server/execution/access.ts";
 import type { Server } from "../../server/server.ts";
 import { OWN_USER } from "../connection_state.ts";
-
-/** Between two looks whether a script has ended. */
-const BUSY_LOOK_MS = 10;
 
 /** The users with all rights. A listed user may have the same name. */
 const ownUsers = new WeakSet<User>();
@@ -53,7 +49,8 @@ export async function stopServer(server: Server): Promise<boolean> {
     if (!state.isScriptBusy) break;
     // What is half done must not be saved.
     server.get(Scripting).giveUp();
-    await sleep(BUSY_LOOK_MS);
+    // The script's next slice comes first.
+    await new Promise<void>(server.afterWaitingEvents);
   }
   const options = { save: undefined, now: true, force: false };
   return server.lifecycle.shutdown(options) !== "failed";

@@ -51,11 +51,12 @@ export class OwnConnection extends MemberConnection {
     this.local.onPause = () => {
       this.#onPause?.();
       this.#onPause = undefined;
-      if (!isLocal) events.onPause();
+      if (isLocal) events.onLocalPause();
+      else events.onPause();
     };
     if (!isLocal) {
-      this.local.whenRoom = () =>
-        this.#mustDrain ? undefined : events.whenRoom();
+      this.local.whenRoom = (bytes) =>
+        this.#mustDrain ? undefined : events.backlog.whenRoom(bytes);
     }
   }
 
@@ -155,10 +156,11 @@ export class OwnConnection extends MemberConnection {
   }
 
   #checkIdle(): void {
-    const onIdle = this.#onIdle;
-    if (onIdle === undefined || !this.isIdle) return;
+    const { isLocal, events } = this.membership;
+    if (isLocal) events.onLocalPause();
+    if (!this.isIdle) return;
+    this.#onIdle?.();
     this.#onIdle = undefined;
-    onIdle();
   }
 
   /** Resolves when all that has been sent so far is answered, or lost. */

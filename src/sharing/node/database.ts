@@ -3,7 +3,7 @@
 import { fromBytes, fromText } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
-import { sleep } from "../../base/sleep.ts";
+import { within } from "../../base/sleep.ts";
 import type { Client } from "../../framework/client.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import type { Server } from "../../server/server.ts";
@@ -22,6 +22,7 @@ import { stopServer } from "./access.ts";
 import { type LossError, OwnConnection } from "./connection.ts";
 import { Durability } from "./durability.ts";
 import type { Membership } from "./member_connection.ts";
+import { MemberRoom } from "./member_room.ts";
 import { type Host, ServerSession } from "./session.ts";
 import {
   discardBequest,
@@ -57,6 +58,7 @@ const numberOf = (part: Part): number =>
 
 export class Database implements Backend, Host {
   readonly closeTimeoutMs: number;
+  readonly room: MemberRoom;
   readonly #embedding: Embedding;
   readonly #owner: Owner;
   readonly #options: DatabaseOptions;
@@ -79,6 +81,9 @@ export class Database implements Backend, Host {
     this.#options = options;
     this.closeTimeoutMs = options.closeTimeoutMs;
     this.#durability = new Durability(server, options.isSuccessor);
+    this.room = new MemberRoom(server);
+    server.bufferRoom.onCron = () =>
+      this.room.dropStalled(owner.backlogs, (backlog) => owner.drop(backlog));
     server.events.on("swapped", () => {
       for (const client of server.clients.accepted()) {
         if (this.#ownClients.has(client)) server.tracking.invalidateAll(client);
@@ -181,12 +186,17 @@ export class Database implements Backend, Host {
 
   // ------------------------------------------------------------------- ending
 
-  async #until(holds: () => boolean, limitMs: number): Promise<void> {
-    const { clock } = this.server();
-    const endMs = clock.monotonicMs() + limitMs;
-    while (this.#server && !holds() && clock.monotonicMs() < endMs) {
-      await sleep(1);
-    }
+  /** Waits until `pending` has nothing to wait for, but no longer than the limit. */
+  async #until(
+    pending: () => Promise<void> | undefined,
+    limitMs: number,
+  ): Promise<void> {
+    let isLate = false;
+    const wait = async (): Promise<void> => {
+      for (let next; this.#server && !isLate && (next = pending());) await next;
+    };
+    await within(wait(), limitMs, undefined);
+    isLate = true;
   }
 
   /** Answers every command that has run, and runs no more until `reopen`. */
@@ -197,18 +207,21 @@ export class Database implements Backend, Host {
   async #handOver(server: Server): Promise<void> {
     const owner = this.#owner;
     owner.drain();
-    await this.#until(() => owner.isSettled, this.closeTimeoutMs);
+    await this.#until(
+      () => owner.isSettled ? undefined : owner.changed(),
+      this.closeTimeoutMs,
+    );
     if (this.#server === undefined) return;
     server.pause.set("all", "handover");
     if (this.#options.hasHeirs()) {
       await this.#embedding.unlessEnded(writeBequest(server));
     }
-    const isSent = (client: Client): boolean =>
-      client.isReplica || client.port.outputBytes() === 0;
-    await this.#until(
-      () => owner.flush() && server.clients.accepted().every(isSent),
-      FLUSH_MS_MAX,
-    );
+    await this.#until(() => {
+      if (!owner.flush()) return owner.changed();
+      return server.clients.accepted()
+        .find(({ isReplica, port }) => !isReplica && port.outputBytes() > 0)
+        ?.port.direct.whenSent();
+    }, FLUSH_MS_MAX);
     owner.dismiss();
   }
 
@@ -252,6 +265,7 @@ export class Database implements Backend, Host {
   end(): void {
     const server = this.#server!;
     this.#server = this.#durability = undefined;
+    this.room.end();
     server.halt(true);
     const connections = [...server.clients.connections.values()];
     for (const { stream } of connections) stream.close();

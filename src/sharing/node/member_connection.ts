@@ -36,6 +36,7 @@ export abstract class MemberConnection {
     this.membership = membership;
     // The replies of other members wait for the log in their outboxes.
     if (local.client !== undefined) local.client.isGated = membership.isLocal;
+    local.isStalled = () => membership.events.backlog.isStalled;
     local.onClose = () => {
       const { number, events } = membership;
       this.onClose();

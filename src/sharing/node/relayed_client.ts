@@ -18,6 +18,7 @@ import type { Server } from "../../server/server.ts";
 import type { Call } from "../calls.ts";
 import type { ConnectionState } from "../connection_state.ts";
 import { closed } from "../errors.ts";
+import { freeIfLong, takeJoined } from "../free.ts";
 import { errorReplyOf } from "../relay.ts";
 import { MemberConnection, type Membership } from "./member_connection.ts";
 import { mayRepeat, noteCommand, notRepeated } from "./repeating.ts";
@@ -80,7 +81,7 @@ export class RelayedClient extends MemberConnection {
     const { number, events } = membership;
     this.#server = server;
     this.capture.isStale = true;
-    local.whenRoom = events.whenRoom;
+    local.whenRoom = (bytes) => events.backlog.whenRoom(bytes);
     local.onOutput = (bytes) => this.#take(bytes);
     local.onPause = () => this.#checkSoon();
     if (local.lastWords !== undefined) events.onPush(number, local.lastWords);
@@ -126,7 +127,7 @@ export class RelayedClient extends MemberConnection {
       !call || !client || this.#group || this.#isStopped || this.#isRestoring ||
       this.#isReportDue
     ) return;
-    const room = this.local.whenRoom();
+    const room = this.local.whenRoom(0);
     if (room !== undefined) return void room.then(this.#advance);
     const { commands, doubt = "none", resumption } = call;
     const start = this.#answeredCount;
@@ -196,9 +197,8 @@ export class RelayedClient extends MemberConnection {
   }
 
   #takeOutput(): Uint8Array {
-    const pieces = this.#output.splice(0);
     this.#outputBytes = 0;
-    return pieces.length === 1 ? pieces[0] : concatenated(pieces);
+    return takeJoined(this.#output);
   }
 
   #checkSoon(): void {
@@ -243,6 +243,7 @@ export class RelayedClient extends MemberConnection {
     this.#answeredCount += group.count;
     if (this.#answeredCount === call.commands.length) this.#call = undefined;
     call.onReply(group.reply ?? output, group.count);
+    freeIfLong(output);
   }
 
   #endRestoring(client: Client, { isQueue }: Group): void {

@@ -253,7 +253,8 @@ export class ServerSession implements Session {
     }
     this.#isHeld = this.#isObeying = false;
     while (!this.#isHeld && !this.#waiting.isEmpty) this.#waiting.shift()();
-    if (!this.#isLocal) this.#events.onPause();
+    if (this.#isLocal) this.#events.onLocalPause();
+    else this.#events.onPause();
   }
 
   async #obey(call: Call): Promise<Uint8Array> {

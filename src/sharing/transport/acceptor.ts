@@ -3,8 +3,10 @@
 import type { Stream } from "../../base/interfaces.ts";
 import { equalsDigest } from "../../base/sha256.ts";
 import { within } from "../../base/sleep.ts";
+import { Backlog } from "../backlog.ts";
 import { decode, encode } from "../codec.ts";
 import { otherProtocol, wordsOf } from "../errors.ts";
+import { freeIfLong } from "../free.ts";
 import type { MemberMessage } from "../messages.ts";
 import type { Owner, Peer } from "../owner.ts";
 import {
@@ -36,7 +38,8 @@ export class Acceptor {
     kind: Peer["kind"] = "other",
   ): Promise<void> {
     if (this.#isClosed && kind === "other") return stream.close();
-    const wire = new Wire(stream);
+    const backlog = new Backlog();
+    const wire = new Wire(stream, backlog);
     let words: string[] = [];
     this.#strangers.add(stream);
     try {
@@ -48,13 +51,17 @@ export class Acceptor {
     this.#strangers.delete(stream);
     if (words.length === 0) return stream.close();
     wire.say(proof);
-    if (words[0] === GREETING) return await this.#serve(wire, kind);
+    if (words[0] === GREETING) return await this.#serve(wire, backlog, kind);
     wire.say("refused", ...wordsOf(otherProtocol()));
     await within(wire.receive(HELLO_BYTES_MAX), FAREWELL_MS_MAX, undefined);
     stream.close();
   }
 
-  async #serve(wire: Wire, kind: Peer["kind"]): Promise<void> {
+  async #serve(
+    wire: Wire,
+    backlog: Backlog,
+    kind: Peer["kind"],
+  ): Promise<void> {
     let isClosed = false;
     const read = async (): Promise<void> => {
       try {
@@ -68,8 +75,15 @@ export class Acceptor {
     };
     const peer: Peer = {
       kind,
-      send: (message) => wire.send(encode(message)),
-      whenRoom: () => wire.whenRoom(),
+      backlog,
+      send: (message) => {
+        wire.send(encode(message));
+        if (message.kind !== "progress") return;
+        for (const event of message.events) {
+          if ("bytes" in event) freeIfLong(event.bytes);
+        }
+      },
+      abort: () => wire.stream.close(),
       close: () => {
         if (isClosed) return;
         isClosed = true;

@@ -6,7 +6,8 @@ import { Queue } from "../../base/queue.ts";
 import { frameOf } from "../../base/resp/encoder.ts";
 import { ReplyScanner } from "../../base/resp/replies.ts";
 import { utf8At, valueOf } from "../../base/resp/values.ts";
-import { writeAll } from "../../base/write_all.ts";
+import type { Meter } from "../backlog.ts";
+import { freeIfLong, takeJoined } from "../free.ts";
 
 /** The version of the protocol, which an owner publishes with its address. */
 export const PROTOCOL = 2;
@@ -17,8 +18,6 @@ export const GREETING = "member";
 export const HELLO_BYTES_MAX = 64 * 1024;
 
 const READ_BYTES = 64 * 1024;
-/** With more unsent bytes, the sender is asked to wait. */
-const UNSENT_BYTES_MAX = 1024 * 1024;
 
 /** The two secrets by which the ends know that both may use the directory. */
 export interface Secrets {
@@ -59,12 +58,12 @@ export class Wire {
   readonly #input = new Uint8Array(READ_BYTES);
   readonly #received = new Queue<Uint8Array>();
   readonly #unsent: Uint8Array[] = [];
-  /** Those of the write under way included. */
-  #unsentBytes = 0;
+  readonly #meter: Meter | undefined;
   #sending: Promise<void> | undefined = undefined;
 
-  constructor(stream: Stream) {
+  constructor(stream: Stream, meter?: Meter) {
     this.stream = stream;
+    this.#meter = meter;
   }
 
   /** The next message, if it has arrived. */
@@ -88,16 +87,11 @@ export class Wire {
     return this.#received.shift();
   }
 
-  /** `bytes` must stay as they are. */
+  /** Takes over the buffer of `bytes`. */
   send(bytes: Uint8Array): void {
     this.#unsent.push(bytes);
-    this.#unsentBytes += bytes.length;
+    this.#meter?.noteQueued(bytes.length);
     this.#sending ??= Promise.resolve().then(() => this.#flush());
-  }
-
-  /** A promise while the other end is far behind. */
-  whenRoom(): Promise<void> | undefined {
-    return this.#unsentBytes > UNSENT_BYTES_MAX ? this.#sending : undefined;
   }
 
   say(...words: readonly (string | number)[]): void {
@@ -106,11 +100,18 @@ export class Wire {
 
   async #flush(): Promise<void> {
     while (this.#unsent.length > 0) {
-      const all = this.#unsent.splice(0);
-      const bytes = all.length === 1 ? all[0] : concatenated(all);
-      // If the other end is gone, reading finds that out.
-      await writeAll(this.stream, bytes).catch(() => {});
-      this.#unsentBytes -= bytes.length;
+      const bytes = takeJoined(this.#unsent);
+      try {
+        for (let at = 0; at < bytes.length;) {
+          const count = await this.stream.write(bytes.subarray(at));
+          this.#meter?.noteSent(count);
+          at += count;
+        }
+      } catch {
+        // If the other end is gone, reading finds that out.
+      }
+      this.#meter?.noteFreed(bytes.length);
+      freeIfLong(bytes);
     }
     this.#sending = undefined;
   }

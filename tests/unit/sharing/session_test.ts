@@ -6,6 +6,9 @@ import { Ownership } from "../../../npm/owner/open.ts";
 import { fromBytes, toBytes } from "../../../src/base/byte_string.ts";
 import { frameOf } from "../../../src/base/resp/encoder.ts";
 import { browserPlatform } from "../../../src/platform/browser/mod.ts";
+import { STALL_MS } from "../../../src/server/clients/stalled_clients.ts";
+import { Backlog } from "../../../src/sharing/backlog.ts";
+import { encode } from "../../../src/sharing/codec.ts";
 import { MemoryFiles } from "../../_support/memory_files.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
 
@@ -18,27 +21,37 @@ async function settle() {
   for (let turn = 0; turn < 300; turn++) await new Promise(setImmediate);
 }
 
-async function join() {
+async function start(config = {}) {
   const files = new MemoryFiles();
   const read = (path) => Deno.readFileSync(repositoryRoot + path);
   const guest = new Guest(browserPlatform(files, read), files, {});
   const holding = { onMembers() {}, onExit() {}, unlock() {} };
-  const ownership = new Ownership(guest.platform.random, holding, {});
+  const ownership = new Ownership(guest.platform.random, holding, { config });
   const database = await ownership.start(guest, () => ({}));
-  const { owner } = ownership;
-  const messages = [];
-  let [room, lastId] = [undefined, 0];
+  return { guest, database, owner: ownership.owner };
+}
+
+function attach({ guest, database, owner }, lastSession = "") {
+  const [messages, backlog] = [[], new Backlog()];
+  let [limit, unreadBytes, lastId] = [Infinity, 0, 0];
   const peer = {
     kind: "other",
-    send: (message) => messages.push(message),
-    whenRoom: () =>
-      messages.length > (room?.limit ?? Infinity) ? room.promise : undefined,
+    backlog,
+    send(message) {
+      if (messages.push(message) < limit) return;
+      const bytes = Math.max(encode(message).length, 2 * MIB);
+      unreadBytes += bytes;
+      backlog.noteQueued(bytes);
+    },
+    abort: () => member.isDropped = true,
     close() {},
   };
-  const hello = { lastSession: "", received: 0, demands: {}, lineage: "" };
+  const hello = { lastSession, received: 0, demands: {}, lineage: "" };
   owner.receive(peer, { kind: "hello", ...hello, presence: "" });
   const member = {
     messages,
+    backlog,
+    isDropped: false,
     /** Returns the call's ID. */
     call(verb, connection, lines) {
       const commands = lines.map((line) => line.split(" "))
@@ -63,9 +76,12 @@ async function join() {
       member.replies(id).map(({ bytes }) => fromBytes(bytes)).join(""),
     /** It takes so many more messages, and then none until the result is called. */
     stall(count) {
-      room = { ...Promise.withResolvers(), limit: messages.length + count - 1 };
-      const { resolve } = room;
-      return () => (room = undefined, resolve());
+      limit = messages.length + count;
+      return () => {
+        const bytes = unreadBytes;
+        [limit, unreadBytes] = [Infinity, 0];
+        backlog.noteFreed(bytes);
+      };
     },
     outputBytes: () =>
       database.server().clients.accepted()
@@ -75,6 +91,11 @@ async function join() {
       await guest.released;
     },
   };
+  return member;
+}
+
+async function join() {
+  const member = attach(await start());
   member.call("commands", 0, [`SET big ${VALUE}`]);
   await settle();
   return member;
@@ -143,4 +164,94 @@ Deno.test("a member that ends is dismissed when its calls are answered or blocke
   await settle();
   assert.equal(member.text(id), `:${VALUE.length}\r\n`);
   assert.equal(member.messages.at(-1).kind, "closed");
+});
+
+const LONG_BYTES = 8 * MIB;
+
+/** Twelve members that have asked for a long value, and do not read. */
+async function crowd(verb) {
+  const started = await start({ maxmemory: "24mb" });
+  const server = started.database.server();
+  const reader = attach(started);
+  reader.call("commands", 0, [`SETRANGE long ${LONG_BYTES - 1} v`]);
+  await settle();
+  const members = Array.from({ length: 12 }, () => attach(started));
+  const resumes = members.map((member) => member.stall(1));
+  for (const member of members) member.call(verb, 1, ["GET long"]);
+  await settle();
+  const { clock, bufferRoom } = server;
+  const monotonicMs = clock.monotonicMs.bind(clock);
+  let aheadMs = 0;
+  clock.monotonicMs = () => monotonicMs() + aheadMs;
+  return {
+    server,
+    reader,
+    members,
+    resumes,
+    copiedBytes: () =>
+      members.filter(({ isDropped }) => !isDropped)
+        .reduce((sum, { backlog }) => sum + backlog.stuckBytes, 0),
+    /** Lets the time pass in which a member stalls. */
+    async wait(eachSecond = () => {}) {
+      for (let ms = 0; ms <= STALL_MS; ms += 1000) {
+        aheadMs += 1000;
+        eachSecond();
+        bufferRoom.cron();
+      }
+      await settle();
+    },
+    [Symbol.asyncDispose]: reader[Symbol.asyncDispose],
+  };
+}
+
+const hasLongReply = (member) =>
+  member.replies().some(({ bytes }) => bytes.length > LONG_BYTES);
+
+for (const verb of ["commands", "client"]) {
+  Deno.test(`${verb}: long replies wait while slow members have the room`, async () => {
+    await using all = await crowd(verb);
+    const { server, members } = all;
+    assert.ok(all.copiedBytes() < server.bufferRoom.bytesMax + 2 * LONG_BYTES);
+    assert.ok(server.transient.usedBytes >= all.copiedBytes());
+    assert.ok(!members.every(hasLongReply));
+    await all.wait(() => {
+      for (const { backlog } of members) backlog.noteSent(MIB / 4);
+    });
+    for (const resume of all.resumes) resume();
+    await settle();
+    assert.ok(members.every(hasLongReply));
+    assert.equal(server.stats.evictedClients, 0);
+    assert.ok(server.transient.usedBytes < MIB);
+  });
+
+  Deno.test(`${verb}: members that have stalled make way for one that reads`, async () => {
+    await using all = await crowd(verb);
+    const { server, reader, members } = all;
+    reader.call(verb, 1, ["GET long"]);
+    await settle();
+    assert.ok(!hasLongReply(reader));
+    for (let left = members.length; left > 0 && !hasLongReply(reader); left--) {
+      await all.wait();
+    }
+    assert.ok(hasLongReply(reader) && !reader.isDropped);
+    const dropped = members.filter(({ isDropped }) => isDropped);
+    assert.ok(dropped.length > 0 && dropped.every(hasLongReply));
+    assert.equal(server.stats.evictedClients, dropped.length);
+  });
+}
+
+Deno.test("a handover continues when the calls under way have ended", async () => {
+  const started = await start();
+  await using member = attach(started);
+  const resume = member.stall(1);
+  member.call("commands", 0, [`SET big ${VALUE}`]);
+  await settle();
+  const id = member.call("commands", 0, ["GET big"]);
+  const handover = started.database.handOver();
+  await settle();
+  resume();
+  await settle();
+  assert.ok(member.text(id) === BULK);
+  assert.deepEqual(member.messages.at(-1), { kind: "bye", lastDoubtfulId: 0 });
+  await handover;
 });
