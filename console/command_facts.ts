@@ -20,7 +20,7 @@ const DOING = new Set(["publish", "spublish"]);
 /** The only word that makes a telling command forget what it tells. */
 const FORGETTING = "acl|log|reset";
 
-/** See the top of the file. Each command is asked for once. */
+/** Each command is asked for once. */
 export class CommandFacts {
   readonly #send: (...args: string[]) => Promise<Reply>;
   readonly #known = new Map<string, Promise<ReadonlyMap<string, boolean>>>();

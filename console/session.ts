@@ -37,7 +37,6 @@ export interface OwnConnection extends Caller {
   close(): void;
 }
 
-/** See the top of the file. */
 export interface Session extends Caller {
   /**
    * Opens a connection that only gets messages, until the function returned is

@@ -119,7 +119,6 @@ function secondsBetween(before: Look, after: Look): number {
   return Math.max(after.time - before.time, 0.001);
 }
 
-/** See the top of the file. */
 export class History {
   readonly samples: Sample[] = [];
   /** The last INFO; undefined before the first. */

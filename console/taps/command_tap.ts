@@ -18,7 +18,6 @@ export interface MonitorLimits {
 /** Clients that can be chosen; more would fill no list that somebody reads. */
 const CLIENTS_MAX = 200;
 
-/** See the top of the file. */
 export class CommandTap {
   /** Called when it has begun or ended. */
   onChange: () => void = () => {};

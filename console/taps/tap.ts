@@ -16,7 +16,6 @@ export interface Kept<T> {
   readonly leftOut: number;
 }
 
-/** See the top of the file. */
 export class Tap<T> {
   /** Called whenever something has come, or all has been forgotten. */
   onChange: () => void = () => {};

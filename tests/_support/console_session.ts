@@ -69,7 +69,7 @@ class TcpConnection implements OwnConnection {
   }
 }
 
-/** See the top of the file. `await using` closes it. */
+/** `await using` closes it. */
 export class TcpSession implements Session {
   readonly user = "default";
   readonly isReadOnly = false;

@@ -92,7 +92,6 @@ export class MemoryDatabase {
   }
 }
 
-/** See the top of the file. */
 export class MemoryStore implements Store {
   readonly #database: MemoryDatabase;
   readonly #link: MemoryLink;

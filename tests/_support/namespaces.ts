@@ -32,7 +32,7 @@ export interface NetworkMachine {
   readonly command: readonly string[];
 }
 
-/** See the top of the file. `using` removes it all. */
+/** `using` removes it all. */
 export class Namespaces implements Disposable {
   readonly machines: readonly NetworkMachine[];
   readonly #names: string[] = [];

@@ -90,7 +90,7 @@ function unlessOnCi(reason: string | undefined): string | undefined {
   return Deno.env.get("CI") === "true" ? undefined : reason;
 }
 
-/** `Deno.test` for a test that needs Redis programs; see the top of the file. */
+/** `Deno.test` for a test that needs Redis programs. */
 export function redisTest(
   name: string,
   run: (context: Deno.TestContext) => Promise<void>,

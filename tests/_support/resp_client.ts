@@ -135,7 +135,7 @@ function openConnection(
     : Deno.connectTls({ hostname, port, caCerts, cert, key });
 }
 
-/** See the top of the file. Use with `using`, or call `close`. */
+/** Use with `using`, or call `close`. */
 export class RespClient {
   readonly #connection: Deno.TcpConn | Deno.TlsConn | Deno.UnixConn;
   readonly #timeoutMs: number;

@@ -23,7 +23,6 @@ function run(command: string, ...args: string[]): string | undefined {
   }
 }
 
-/** See the top of the file. */
 export class SmallDisk {
   readonly directory: string;
   readonly #isMounted: boolean;

@@ -11,7 +11,6 @@ const READY_TIMEOUT_MS = 120_000;
 const POLL_MS = 10;
 const LOG_LINES = 20;
 
-/** See the top of the file. */
 export class Victim {
   readonly port = findFreePort();
   readonly directory: string;

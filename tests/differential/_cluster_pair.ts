@@ -44,7 +44,7 @@ interface Side {
   readonly clients: readonly (readonly RespClient[])[];
 }
 
-/** See the top of the file. `await using` stops both. */
+/** `await using` stops both. */
 export class ClusterPair implements AsyncDisposable {
   readonly #redis: Side;
   readonly #aikv: Side;

@@ -12,7 +12,6 @@ import { many } from "../../src/scripting/compiled/values.ts";
 import { globalsOf, meter, Table } from "../../src/scripting/lua/mod.ts";
 import { Interpreter } from "./_lua_driver.ts";
 
-/** See the top of the file. */
 export class CompiledPrograms {
   readonly interpreter = new Interpreter();
   readonly #calls = new InterpreterCalls(this.interpreter.state);

@@ -22,7 +22,6 @@ const OUTSIDE: Scope = {
 };
 const OPERATORS = ["+", "-", "*", "/", "%", "..", "==", "~=", "<", "<="];
 
-/** See the top of the file. */
 export class LuaStatements {
   readonly #random: SeededRandom;
   readonly #atoms: LuaGenerator;

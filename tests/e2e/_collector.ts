@@ -37,7 +37,6 @@ function attributesOf(list: readonly Attribute[]): Record<string, string> {
   );
 }
 
-/** See the top of the file. */
 export class Collector {
   /** Metrics of AiKv, as they were last sent. */
   readonly metrics = new Map<string, Metric>();

@@ -13,7 +13,6 @@ interface Answered {
   readonly length: number;
 }
 
-/** See the top of the file. */
 export class AppendedList {
   readonly #answered: Answered[] = [];
   /** Elements by their places, as far as somebody saw them. */

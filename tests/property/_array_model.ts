@@ -7,7 +7,6 @@ function isLess(a: bigint, b: bigint): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** See the top of the file. */
 export class ArrayModel {
   readonly values: Map<bigint, string>;
   /** The index that is written next. */

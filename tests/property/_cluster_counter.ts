@@ -11,7 +11,6 @@ import type {
 /** Pause before a command is sent again. */
 const RETRY_MS = 20;
 
-/** See the top of the file. */
 export class ClusterCounter {
   readonly key: string;
   /** The last value that a node has replied with. */

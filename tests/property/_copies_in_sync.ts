@@ -18,7 +18,6 @@ import type { SimulatedServer, World } from "../_support/simulation/mod.ts";
 
 const NO_LOG = { warning: () => {} };
 
-/** See the top of the file. */
 export class CopiesInSync {
   readonly #world: World;
   /** Shards that have no copy in sync since a kill, and their slots that count as lost. */

@@ -39,7 +39,6 @@ export function drawElement(random: SeededRandom): string {
   ])();
 }
 
-/** See the top of the file. */
 export class ListModel {
   readonly space: KeySpace;
   readonly #spare: number;

@@ -8,7 +8,6 @@ import { FileError } from "../../src/base/file_error.ts";
 import type { Files } from "../../src/base/interfaces.ts";
 import type { SeededRandom } from "../_support/random.ts";
 
-/** See the top of the file. */
 export interface MortalFiles {
   readonly files: Files;
   /** Nothing happens any more, nor does anything under way end. */

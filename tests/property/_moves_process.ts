@@ -75,7 +75,6 @@ interface HeldAnswer {
   readonly length: number;
 }
 
-/** See the top of the file. */
 export class MovesProcess {
   readonly name: string;
   readonly shard: string;

@@ -23,7 +23,6 @@ import { EventQueue } from "./_shard_queue.ts";
 const SHARDS = ["A", "B", "C"];
 export const SLOT_COUNT = 5;
 
-/** See the top of the file. */
 export class MovesWorld {
   readonly random: SeededRandom;
   readonly histories = Array.from(

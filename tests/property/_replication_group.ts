@@ -83,7 +83,6 @@ function libraryText(name: string, random: SeededRandom): string {
     end)`;
 }
 
-/** See the top of the file. */
 export class ReplicationGroup {
   readonly world: World;
   readonly random: SeededRandom;

@@ -6,7 +6,6 @@ import type { ShardNode } from "./_shard_node.ts";
 import type { EventQueue } from "./_shard_queue.ts";
 import type { Connection, Piece, StreamRequest } from "./_shard_streams.ts";
 
-/** See the top of the file. */
 export class ShardNetwork {
   /** Directions in which nothing arrives: "a>b". */
   readonly cuts = new Set<string>();

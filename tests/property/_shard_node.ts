@@ -7,7 +7,6 @@ import type { Data } from "./_shard_history.ts";
 import type { Disk, ShardProcess } from "./_shard_process.ts";
 import type { EventQueue } from "./_shard_queue.ts";
 
-/** See the top of the file. */
 export class ShardNode {
   readonly name: string;
   process: ShardProcess | undefined = undefined;

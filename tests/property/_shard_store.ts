@@ -29,7 +29,6 @@ export interface StoreSurroundings {
 /** A request that gets no answer for so long is given up. */
 const PATIENCE_MS = 300;
 
-/** See the top of the file. */
 export class ShardStore {
   /** The newest that the store has had, unless that was lost before any node read it. */
   record: ShardRecord;

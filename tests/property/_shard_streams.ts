@@ -43,7 +43,6 @@ interface Stream {
   sentLength: number;
 }
 
-/** See the top of the file. */
 export class Streams {
   readonly #log: StreamedLog;
   #streams: Stream[] = [];

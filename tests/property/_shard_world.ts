@@ -37,7 +37,6 @@ export interface ShardOptions {
 /** A restore takes so many times T: the bound of R27d, on the slowest clock. */
 const RESTORE_TIMEOUTS = 21;
 
-/** See the top of the file. */
 export class ShardWorld {
   readonly random: SeededRandom;
   readonly nodes: readonly ShardNode[];

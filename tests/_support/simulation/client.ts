@@ -18,7 +18,6 @@ import type { VirtualTime } from "./time.ts";
 /** Virtual milliseconds that a reply may take. */
 const REPLY_MS_MAX = 60_000;
 
-/** See the top of the file. */
 export class SimulatedClient {
   readonly #time: VirtualTime;
   readonly #stream: Stream;

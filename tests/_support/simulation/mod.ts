@@ -30,7 +30,6 @@ export { SimulatedServer } from "./server.ts";
 /** Events and lines of each log that are shown when a test fails. */
 const LINES_SHOWN = 40;
 
-/** See the top of the file. */
 export class World {
   readonly time = new VirtualTime();
   readonly random: SeededRandom;

@@ -104,7 +104,6 @@ class SimulatedListener implements Listener {
   }
 }
 
-/** See the top of the file. */
 export class SimulatedNetwork {
   readonly time: VirtualTime;
   readonly random: SeededRandom;

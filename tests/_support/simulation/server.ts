@@ -88,7 +88,6 @@ export interface ServerWorld {
   note(event: string): void;
 }
 
-/** See the top of the file. */
 export class SimulatedServer implements Clock {
   readonly machine: Machine;
   readonly port = 6379;

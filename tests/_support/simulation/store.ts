@@ -6,7 +6,6 @@ import { StoreTable } from "../../../src/cluster/metadata_store/table.ts";
 import type { Machine, SimulatedNetwork } from "./network.ts";
 import type { Actor } from "./time.ts";
 
-/** See the top of the file. */
 export class SimulatedStore {
   readonly machine: Machine;
   readonly database = new MemoryDatabase();

@@ -67,7 +67,6 @@ function settled(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
 }
 
-/** See the top of the file. */
 export class VirtualTime {
   #nowMs = 0;
   /** Latest first. */

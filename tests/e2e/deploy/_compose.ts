@@ -48,7 +48,6 @@ export async function renderProject(
   return JSON.parse(stdout);
 }
 
-/** See the top of the file. */
 export class Compose {
   project: Project;
   readonly #engine: Engine;

@@ -136,7 +136,6 @@ export class Container {
   }
 }
 
-/** See the top of the file. */
 export class Engine implements AsyncDisposable {
   readonly directory = Deno.makeTempDirSync({ prefix: "aikv-engine-" });
   /** What the addresses of new containers begin with. */

@@ -22,7 +22,6 @@ function matches({ template }: Pod, labels: Variables): boolean {
     .every(([name, value]) => template.metadata!.labels![name] === value);
 }
 
-/** See the top of the file. */
 export class Kubernetes implements AsyncDisposable {
   readonly pods = new Map<string, Pod>();
   /** The machine of each pod's volume, where it has to run. */

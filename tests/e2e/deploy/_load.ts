@@ -9,7 +9,6 @@ import { IS_LONG, note } from "./_scenario.ts";
 
 const STOP_MS_MAX = 300_000;
 
-/** See the top of the file. */
 export class Load {
   readonly #container: Container;
 

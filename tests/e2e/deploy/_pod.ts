@@ -35,7 +35,7 @@ const HTTP_GET =
   read -r _ status _ <&3 && [ "$status" = 200 ]`;
 const TICK_MS = 250;
 
-/** See the top of the file. It has one container besides its init containers. */
+/** It has one container besides its init containers. */
 export class Pod {
   readonly name: string;
   readonly template: PodTemplateSpec;

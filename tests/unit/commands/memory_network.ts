@@ -97,7 +97,6 @@ export class Link {
   }
 }
 
-/** See the top of the file. */
 export class MemoryNetwork implements Network {
   /** By port: takes the server's end of a connection. */
   readonly servers = new Map<number, (stream: Stream) => void>();

@@ -169,7 +169,6 @@ export class TestClient {
   }
 }
 
-/** See the top of the file. */
 export class TestServer {
   readonly server: Server;
   readonly log: string[] = [];

@@ -14,7 +14,6 @@ export interface HeldField {
   readonly whenMs: number;
 }
 
-/** See the top of the file. */
 export class HashSpace extends KeySpace {
   readonly #output: number;
   readonly #field: number;

@@ -37,7 +37,6 @@ interface Member {
 const HEARTBEAT_MS = 50;
 const ELECTION_MS = 500;
 
-/** See the top of the file. */
 export class TestEtcd {
   readonly #directory: string;
   readonly #members: readonly Member[];

@@ -26,7 +26,6 @@ export function utf8(text: string): Uint8Array {
   return encoder.encode(text);
 }
 
-/** See the top of the file. */
 export class JsonSpace {
   readonly core: Core;
   readonly json: JsonDocuments;
