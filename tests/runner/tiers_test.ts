@@ -156,6 +156,7 @@ Deno.test("paths select files of any tier, and an order is the same for the same
   assert.deepEqual(namesOf("quick", "tests/compatibility/"), [
     "tests/compatibility/releases_test.ts",
     "tests/compatibility/migration_test.ts",
+    "tests/compatibility/shards_test.ts",
   ]);
   assert.deepEqual(namesOf("full", "conformance/unit/auth"), [
     "conformance/unit/auth",
