@@ -31,6 +31,8 @@ export interface ProcessFigures {
   heapLimitBytes(): number;
   /** Bytes in V8's heap, garbage included. */
   heapUsedBytes(): number;
+  /** The bytes of objects alone, where `heapUsedBytes` includes the memory of WASM. */
+  readonly objectBytes?: (() => number) | undefined;
   /** Collects all garbage now, which may take seconds. */
   collectGarbage(): void;
   residentBytes(): number;

@@ -7,6 +7,8 @@ import { memoryLimitBytes } from "./_memory_limit.ts";
 import { collectGarbage } from "./collector.ts";
 import type { Platform } from "../base/platform.ts";
 
+const IS_BUN = "bun" in process.versions;
+
 /** The implementation of {@linkcode Platform.process}. */
 export class NodeProcess {
   /** The last reading. */
@@ -23,13 +25,20 @@ export class NodeProcess {
 
   heapLimitBytes(): number {
     // Bun's heap has no limit of its own, and its size includes the memory of WASM.
-    if ("bun" in process.versions) return this.memoryLimitBytes();
+    if (IS_BUN) return this.memoryLimitBytes();
     return getHeapStatistics().heap_size_limit;
   }
 
   heapUsedBytes(): number {
+    // Bun walks its whole heap for the statistics of V8.
+    if (IS_BUN) return process.memoryUsage().heapUsed;
     return getHeapStatistics().used_heap_size;
   }
+
+  /** Of Bun's figures, only this one leaves out the memory of WASM at all times. */
+  readonly objectBytes = IS_BUN
+    ? (): number => process.memoryUsage().heapTotal
+    : undefined;
 
   collectGarbage(): void {
     collectGarbage();

@@ -64,7 +64,7 @@ export class ScriptHeap {
   }
 
   #heldBytes(): number {
-    const usedBytes = this.#heap.heapUsedBytes();
+    const usedBytes = this.#heap.objectBytes?.() ?? this.#heap.heapUsedBytes();
     const { use } = this;
     use.startBytes = Math.min(use.startBytes ?? usedBytes, usedBytes);
     const heldBytes = usedBytes - use.startBytes;

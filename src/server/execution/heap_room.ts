@@ -17,6 +17,7 @@ import {
 export interface Heap {
   heapLimitBytes(): number;
   heapUsedBytes(): number;
+  readonly objectBytes?: (() => number) | undefined;
   collectGarbage(): void;
 }
 
