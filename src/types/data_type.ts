@@ -48,6 +48,8 @@ export interface DataType
   ) => number;
   /** The other keys that work with this one only while they share its server, database and slot. */
   readonly linkedKeys?: (call: Call, entry: number) => readonly string[];
+  /** The other keys whose names a value's payload has, whether they exist or not. */
+  readonly namedKeys?: (call: Call, entry: number) => readonly string[];
   /**
    * Emits commands for the state that a `RESTORE` in the form of Redis 7.0 has just left
    * out. Absent if that form loses nothing.

@@ -111,7 +111,7 @@ for (const settings of ["", "cluster-forward yes"]) {
     }));
 }
 
-Deno.test("TS.INFO names only the user's series", () =>
+Deno.test("TS.INFO and DUMP name only the user's series", () =>
   simulate(async (world) => {
     const server = await world.start("server");
     for (const key of ["a:raw", "a:1", "b:1", "b:raw", "a:2"]) {
@@ -130,9 +130,12 @@ Deno.test("TS.INFO names only the user's series", () =>
       ["a:raw"],
       ["b:raw"],
     ]);
-    assert.deepEqual(await linksOf(await userWith(server, "~a:*")), [
-      [null, "a:1"],
-      ["a:raw"],
-      [null],
-    ]);
+    const user = await userWith(server, "~a:*");
+    assert.deepEqual(await linksOf(user), [[null, "a:1"], ["a:raw"], [null]]);
+    // The payload of a broken link has the name too.
+    await run(server, "DEL b:raw");
+    for (const key of ["a:raw", "a:2"]) {
+      await assert.rejects(run(user, `DUMP ${key}`), /NOPERM/);
+    }
+    assert.match(`${await run(user, "DUMP a:1")}`, /a:raw/);
   }));

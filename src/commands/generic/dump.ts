@@ -6,6 +6,8 @@ import { type CommandSpec, key, keyAt } from "../../framework/spec.ts";
 import { isHash } from "../../types/hash/tag.ts";
 import { isStream } from "../../types/stream/tag.ts";
 import { isTooLarge, serialize, TOO_LARGE } from "../../framework/payloads.ts";
+import { typeOfEntry } from "../../types/derived.ts";
+import { FORBIDDEN_KEY } from "./scan.ts";
 
 /** The largest paged value that is serialized for a relay. The heap holds the payload and the reply. */
 const RELAYED_BYTES_MAX = 1024 * 1024 * 1024;
@@ -30,6 +32,11 @@ function dumpHandler(call: Call): void {
   const { x, reply } = call;
   const entry = call.lookupRead(1);
   if (entry === 0) return reply.null();
+  const named = typeOfEntry(x, entry).namedKeys?.(call, entry);
+  const isVisible = named && call.client.user.visibleKeys(call.db);
+  if (isVisible && !named.every((name) => isVisible(name))) {
+    return reply.error(FORBIDDEN_KEY);
+  }
   // `aikv-follow` passes a long payload on in chunks.
   const bytesMax = call.isPropagated ? RELAYED_BYTES_MAX : 0;
   if (isTooLarge(call.services, entry, bytesMax)) return reply.error(TOO_LARGE);

@@ -90,6 +90,13 @@ export function linkedSeries(call: Call, entry: number): string[] {
     .filter(isIntact).map(({ other }) => keyOf(call, other));
 }
 
+/** The keys that a series names, also in links that are broken. */
+export function namedSeries({ core, x }: Call, entry: number): string[] {
+  const rules = rulesOf(x, entry).map((rule) => x.tsRuleDestination(rule));
+  return [x.tsSource(entry), ...rules].filter((text) => text !== 0)
+    .map((text) => core.text(text + TEXT_HEADER_BYTES, textLength(core, text)));
+}
+
 export function keyOf({ core, x }: Call, entry: number): string {
   return core.text(x.entryKey(entry), x.entryKeyLength(entry));
 }

@@ -10,7 +10,12 @@ import { tsNrange, tsNrevrange } from "./commands/joined_range.ts";
 import { tsGet, tsRange, tsRevrange } from "./commands/read.ts";
 import { tsCreaterule, tsDeleterule } from "./commands/rules.ts";
 import { tsRead } from "./commands/tail.ts";
-import { copySeries, linkedSeries, renameSeries } from "./links.ts";
+import {
+  copySeries,
+  linkedSeries,
+  namedSeries,
+  renameSeries,
+} from "./links.ts";
 import { MULTI_COMMANDS } from "./multi/commands.ts";
 import { tsQuerylabels, tsShardLabels } from "./multi/label_query.ts";
 import { TIME_SERIES_OPTIONS } from "./options.ts";
@@ -47,4 +52,5 @@ export const TIME_SERIES: DataType = {
   copy: copySeries,
   rename: renameSeries,
   linkedKeys: linkedSeries,
+  namedKeys: namedSeries,
 };
