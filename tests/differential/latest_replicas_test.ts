@@ -274,3 +274,55 @@ for (const kind of ["redis", "valkey"] as const) {
     },
   );
 }
+
+for (const kind of ["redis", "valkey"] as const) {
+  latestTest(
+    kind,
+    `a replica counts the keys in all databases of a ${kind}, if it may run INFO`,
+    async () => {
+      await using master = await startLatest(kind, OPTIONS);
+      await using replica = await startServer({
+        options: [
+          "--appendonly",
+          "yes",
+          "--masteruser",
+          "copy",
+          "--masterauth",
+          "secret",
+        ],
+      });
+      using writer = await master.connect();
+      using reader = await replica.connect();
+      const changeId = (...command: string[]) =>
+        writer.pipeline([
+          ["MULTI"],
+          ["CLIENT", "KILL", "TYPE", "replica"],
+          ["DEBUG", "CHANGE-REPL-ID"],
+          command,
+          ["EXEC"],
+        ]);
+      const rights = ["on", ">secret", "+psync", "+replconf", "+ping"];
+      await writer.call("ACL", "SETUSER", "copy", ...rights);
+      await writer.call("SET", "lock", 1);
+      for (const client of [writer, reader]) await client.call("SELECT", 1);
+      await writer.call("MSET", "a", 1, "b", 2, "c", 3, "d", 4);
+      await replicate(master, replica);
+      for (const [key, left] of [["a", 3], ["b", 2]] as const) {
+        await changeId("DEL", key);
+        await until(
+          "the replica has synced",
+          async () => await reader.call("DBSIZE").catch(() => 0) === left,
+        );
+        await caughtUp(writer, reader);
+        await writer.call("ACL", "SETUSER", "copy", "+info");
+      }
+      await changeId("FLUSHDB");
+      await until(
+        "the replica refuses",
+        async () =>
+          await infoField(reader, "aikv_sync_refused") === "master_lacks_keys",
+      );
+      assert.equal(await reader.call("DBSIZE"), 2);
+    },
+  );
+}

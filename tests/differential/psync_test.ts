@@ -201,12 +201,25 @@ class Chain {
     await server.start(...this.#roleOf(server));
   }
 
+  /** A killed master may lose most keys. Redis follows it unasked, and AiKv by order. */
+  async #acceptLoss(server: Victim): Promise<void> {
+    const info = await call(server, "INFO", "replication");
+    if (!/aikv_sync_refused:master_(lost_writes|lacks_keys)/.test(info)) return;
+    await call(
+      server,
+      "REPLICAOF",
+      "127.0.0.1",
+      this.#masters.get(server)!.port,
+    );
+  }
+
   /** Waits until all have what their masters have; returns how many full syncs each has made. */
   async settle(): Promise<number[]> {
     const endMs = performance.now() + AGREEMENT_MS_MAX;
     const places = new Map<Victim, string>();
     while (performance.now() < endMs) {
       for (const server of this.#servers) {
+        await this.#acceptLoss(server);
         places.set(server, await placeOf(server));
       }
       const isSettled = this.#servers.every((server) =>

@@ -87,6 +87,7 @@ export class ReplicationGroup {
   readonly world: World;
   readonly random: SeededRandom;
   readonly #clients = new Map<SimulatedServer, SimulatedClient[]>();
+  #hasRecovered = false;
 
   constructor(world: World) {
     this.world = world;
@@ -193,6 +194,7 @@ export class ReplicationGroup {
 
   /** Whatever is broken works again. */
   async recover(): Promise<void> {
+    this.#hasRecovered = true;
     this.world.network.heal();
     for (const server of this.servers) {
       server.files.hook = () => {};
@@ -284,7 +286,11 @@ export class ReplicationGroup {
       });
     await this.world.until(
       "all replicas have everything",
-      () => new Set(places()).size === 1 && places()[0].endsWith("connected"),
+      async () => {
+        if (this.#hasRecovered) await this.#acceptLosses();
+        return new Set(places()).size === 1 &&
+          places()[0].endsWith("connected");
+      },
       AGREEMENT_MS_MAX,
     ).catch((error) => {
       throw new Error(`${error.message}\n${places().join("\n")}`);
@@ -298,6 +304,15 @@ export class ReplicationGroup {
     await this.#compareExpiries(master);
     await this.#compareFunctions(master);
     await master.call("DEBUG", "SET-ACTIVE-EXPIRE", 1);
+  }
+
+  /** A master that ends abruptly may lose most keys, and is then followed only by order. */
+  async #acceptLosses(): Promise<void> {
+    for (const replica of this.servers) {
+      const { master } = replica.server!.get(Replication);
+      if (master?.refusal === undefined) continue;
+      await this.order(replica, "REPLICAOF", master.host, master.port);
+    }
   }
 
   /** Digests only tell whether keys expire, and not which are blessed. */

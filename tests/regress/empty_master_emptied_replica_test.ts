@@ -190,3 +190,98 @@ for (const [keys, isFollowed] of [[4, false], [5, true]]) {
       await refuses(world, replica, digest, "master_lacks_keys");
     }));
 }
+
+for (const [engine, settings] of Object.entries(ENGINES)) {
+  for (const hasExpired of [true, false]) {
+    Deno.test(`keys with a TTL count as missing only while they live: ${engine}, expired ${hasExpired}`, () =>
+      simulate(async (world) => {
+        const { master, replica } = await filledPair(world, settings, LOG);
+        for (let i = 0; i < 100; i++) {
+          await master.call(
+            "SET",
+            `brief${i}`,
+            "v",
+            "EX",
+            hasExpired ? 20 : 9000,
+          );
+        }
+        await inSync(world, master, replica);
+        await rewrite(world, replica);
+        replica.kill();
+        // The master gets an unrelated ID, and only the keys without a TTL.
+        await loseDisk(master);
+        await fill(world, master, "key", 10);
+        master.kill();
+        await replica.start();
+        await world.run(21_000);
+        await master.start();
+        if (hasExpired) return await follows(world, master, replica);
+        await refuses(
+          world,
+          replica,
+          await replica.digest(),
+          "master_lacks_keys",
+        );
+        assert.equal(await replica.call("DBSIZE"), 110);
+      }));
+  }
+}
+
+const SNAPSHOTS = "appendonly no\nsave 3600 1\n";
+
+Deno.test("a master that restarts from a snapshot without most keys is refused, also after a second restart", () =>
+  simulate(async (world) => {
+    const { master, replica } = await startPair(world, LOG, SNAPSHOTS);
+    await master.call("SAVE");
+    await fill(world, master, "key", 10);
+    await inSync(world, master, replica);
+    const digest = await replica.digest();
+    for (let restarts = 0; restarts < 2; restarts++) {
+      master.kill();
+      await master.start();
+      await world.run(70_000);
+      await refuses(world, replica, digest, "master_lost_writes");
+      await master.call("SET", "new", "v");
+      await master.call("SAVE");
+    }
+    await replica.call("REPLICAOF", master.host, master.port);
+    await follows(world, master, replica);
+  }));
+
+for (const isFlushed of [false, true]) {
+  Deno.test(`a master that restarts from a snapshot with most keys is followed: flushed ${isFlushed}`, () =>
+    simulate(async (world) => {
+      const { master, replica } = await filledPair(world, LOG, SNAPSHOTS);
+      await master.call("SAVE");
+      await fill(world, master, "later", 2);
+      await inSync(world, master, replica);
+      replica.stall();
+      master.kill();
+      await master.start();
+      if (isFlushed) await master.call("FLUSHALL");
+      replica.goOn();
+      await follows(world, master, replica);
+      assert.equal(await replica.call("DBSIZE"), isFlushed ? 0 : 10);
+    }));
+}
+
+Deno.test("a FLUSHALL is followed long after a restart from an empty snapshot", () =>
+  simulate(async (world) => {
+    const ofMaster = `${SNAPSHOTS}repl-backlog-size 16kb`;
+    const { master, replica } = await startPair(world, LOG, ofMaster);
+    await master.call("SAVE");
+    master.kill();
+    await master.start();
+    await inSync(world, master, replica);
+    await fill(world, master, "key", 10);
+    await inSync(world, master, replica);
+    replica.kill();
+    for (let i = 0; i < 5; i++) {
+      await master.call("SET", "large", "x".repeat(100_000));
+    }
+    await master.call("FLUSHALL");
+    const syncs = Number(await master.info("sync_full"));
+    await replica.start();
+    await follows(world, master, replica);
+    assert.equal(Number(await master.info("sync_full")), syncs + 1);
+  }));

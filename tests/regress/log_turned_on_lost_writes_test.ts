@@ -69,6 +69,14 @@ Deno.test("a transaction gets no reply if the base cannot be written", () =>
     await assert.rejects(transaction(node, TURN_ON), /closed/);
   }));
 
+Deno.test("a log whose directory cannot be made stays off", () =>
+  simulate(async (world) => {
+    const node = await withoutLog(world);
+    node.files.failures.set("makeDirectory", "EEXIST");
+    await assert.rejects(node.call(...TURN_ON), /no file of that name\.$/);
+    assert.equal(await node.info("aof_enabled", "persistence"), "0");
+  }));
+
 Deno.test("other clients are served during the wait, and can end it", () =>
   simulate(async (world) => {
     const node = await withoutLog(world);

@@ -429,7 +429,7 @@ export class Aof {
     const { log, clock, watermark } = this.#parts;
     assert(watermark.state !== "unloaded", "a rewrite before loading");
     try {
-      if (this.isOn) this.directory.make();
+      if (this.isOn) this.directory.make(true);
       else this.directory.claim();
       // Effects from before belong to the old file.
       this.#parts.effects.close();

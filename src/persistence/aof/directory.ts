@@ -120,6 +120,7 @@ export class AofDirectory {
 
   /** Locks it for a new base while no log is open. Throws `AofError`. */
   claim(): void {
+    if (this.#lock === undefined) this.make(true);
     this.lock();
     // Another server may have written there meanwhile.
     this.readManifest();
@@ -319,17 +320,24 @@ export class AofDirectory {
     });
   }
 
-  /** Makes the directory, if it is not there. Throws `AofError`. */
-  make(): void {
+  /**
+   * Makes the directory, if it is not there. Throws `AofError`.
+   *
+   * @param isRunning the server has started, so the error gives no advice for a start
+   */
+  make(isRunning = false): void {
     const { appenddirname } = this.#settings;
     if (this.#isDirectory(appenddirname)) return;
     try {
       makeDurableDirectory(this.files, appenddirname);
     } catch (error) {
+      const advice = isRunning
+        ? "Check that 'dir' is writable and has no file of that name."
+        : `Set 'dir' to a writable directory, or 'save ""' to keep the data in memory only.`;
       this.fail(
         `Can't open or create append-only dir ${appenddirname}: ${
           fileErrorText(error)
-        }. Set 'dir' to a writable directory, or 'save ""' to keep the data in memory only.`,
+        }. ${advice}`,
       );
     }
   }

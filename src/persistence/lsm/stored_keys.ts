@@ -383,23 +383,30 @@ export class StoredKeys {
    * is passed over.
    */
   averageTtlMs(db: number, nowMs: number, fraction: () => number): number {
+    const ttlsMs = this.sampleTtlsMs(db, nowMs, fraction).filter((ms) =>
+      ms > 0
+    );
+    return ttlsMs.reduce((sum, ms) => sum + ms, 0) / (ttlsMs.length || 1);
+  }
+
+  /** The sample behind that average, including keys that are past their time. */
+  sampleTtlsMs(db: number, nowMs: number, fraction: () => number): number[] {
     using scan = this.#store.scan(VALUE_START_BYTES);
     const space = this.#space(db);
-    let sumMs = 0;
-    let count = 0;
+    const ttlsMs: number[] = [];
     for (let i = 0; i < TTL_PLACES; i++) {
       const { from, to } = placeRange(space, Math.floor(fraction() * PLACES));
       scan.seek(from, to);
       for (let looks = 0; looks < TTL_LOOKS; looks++) {
         const entry = scan.nextReadable(this.#unreadable);
         if (entry === null) break;
-        const leftMs = expiryOf(entry.value) - nowMs;
-        if (leftMs <= 0 || !this.#isCold(db, entry)) continue;
-        sumMs += leftMs;
-        count++;
+        const expiryMs = expiryOf(entry.value);
+        if (expiryMs > 0 && this.#isCold(db, entry)) {
+          ttlsMs.push(expiryMs - nowMs);
+        }
       }
     }
-    return count === 0 ? 0 : sumMs / count;
+    return ttlsMs;
   }
 
   #firstPlace(scan: Scan, { from, to }: KeyRange): number | undefined {

@@ -124,10 +124,10 @@ export function replconfHandler(call: Call): void {
     }
     if (!set(call, i + 1, replication.traitsOf(client))) return;
   }
-  // An order to replace this server's data holds for its replicas too.
+  // A replica judges by these words whether a full sync may replace its data.
   const isToAikv = replication.traitsOf(client).capabilities.has("aikv");
-  const lineages = isToAikv ? replication.follower.guard.abandoned : [];
-  reply.simple(["OK", ...lineages].join(" "));
+  const words = isToAikv ? replication.follower.guard.originWords : [];
+  reply.simple(["OK", ...words].join(" "));
 }
 
 /** `ACK offset [FACK offset]` at an argument. */

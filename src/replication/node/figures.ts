@@ -19,7 +19,10 @@ export interface StreamFigures {
 }
 
 /** Why a master counts as having lost the data of its replica. */
-export type SyncRefusal = "master_started_empty" | "master_lacks_keys";
+export type SyncRefusal =
+  | "master_started_empty"
+  | "master_lacks_keys"
+  | "master_lost_writes";
 
 /** A replica's master, and how the link to it does. Times are in milliseconds. */
 export interface MasterFigures {

@@ -408,7 +408,7 @@ export class Follower implements Copy {
     const stream = this.#stream;
     if (directed === undefined) {
       const link = this.#link!;
-      await this.guard.admit(position, transfer, link.abandonedLineages);
+      await this.guard.admit(position, transfer, link);
       if (link.transfer !== transfer) throw new LinkLost("attempt cancelled");
     }
     const isSameHistory = stream.history.id === position.id;

@@ -459,6 +459,7 @@ export class Replication implements Replicator {
     else {
       stream.open();
       stream.descend(position.id, position.offset);
+      this.follower.guard.noteRestart(position);
     }
     const { repair } = this.#server.get(Storage);
     if (this.master === undefined && repair.isRepaired) {

@@ -13,18 +13,26 @@ import {
   emptyStartOf,
   lineageOf,
   LinkLost,
+  type MasterLink,
+  originWords,
   type Position,
   relatedId,
   type ReplicationStream,
+  type Restart,
   type Transfer,
 } from "../protocol/mod.ts";
 import type { SyncRefusal } from "./figures.ts";
+import { liveKeys } from "./live_keys.ts";
 
 const ABANDONED_MAX = 8;
 
 const REASONS: Readonly<Record<SyncRefusal, string>> = {
-  master_started_empty: "has started without data",
-  master_lacks_keys: "lacks most of this replica's keys",
+  master_started_empty:
+    "has started without data, and its replication ID is unrelated to this replica's",
+  master_lacks_keys:
+    "lacks most of this replica's keys, and its replication ID does not show whether they were lost or deleted",
+  master_lost_writes:
+    "has restarted from older files, and lacks most of this replica's keys",
 };
 
 /** The data that full syncs are trying to replace. */
@@ -32,7 +40,8 @@ interface OldData extends Position {
   readonly keys: number;
   /** The ID comes from a master or from the files. */
   readonly isKnown: boolean;
-  readonly keysByDb: readonly number[];
+  /** The keys without a TTL. */
+  readonly lastingKeysByDb: readonly number[];
   /** The core's count of changes, which also moves while no offset does. */
   readonly changes: number;
   /** Set once a copy has been attempted, so that a repeated sync does not wait again. */
@@ -46,7 +55,8 @@ function sum(counts: readonly number[]): number {
 /** Decides whether a full sync may replace the data, and whether they are set aside first. */
 export class SyncGuard {
   /** The lineages that this server has left by order, the latest first. */
-  abandoned: readonly string[] = [];
+  #abandoned: readonly string[] = [];
+  #restart: Restart | undefined = undefined;
   readonly #server: Server;
   readonly #storage: Storage;
   readonly #stream: ReplicationStream;
@@ -66,6 +76,20 @@ export class SyncGuard {
 
   get refusal(): SyncRefusal | undefined {
     return this.#refused?.why;
+  }
+
+  /** What this server tells its AiKv replicas of its data's past. */
+  get originWords(): readonly string[] {
+    const { previous } = this.#stream.history;
+    const restart = previous?.id === this.#restart?.id
+      ? this.#restart
+      : undefined;
+    return originWords({ abandoned: this.#abandoned, restart });
+  }
+
+  /** This master has loaded files that stood at a position. */
+  noteRestart({ id, offset }: Position): void {
+    this.#restart = { id, offset, keys: this.#countKeys() };
   }
 
   /** Puts the first history of this process into the lineage of the loaded data. */
@@ -91,22 +115,22 @@ export class SyncGuard {
     this.#refused = undefined;
   }
 
-  #keysByDb(): number[] {
-    const { keyspace } = this.#server;
-    return Array.from(
-      { length: keyspace.databases },
-      (_, db) => keyspace.size(db),
-    );
+  #byDb(count: (db: number) => number): number[] {
+    const { databases } = this.#server.keyspace;
+    return Array.from({ length: databases }, (_, db) => count(db));
   }
 
   /** A function library counts as a key. */
   #countKeys(): number {
-    return sum(this.#keysByDb()) + this.#storage.scripting.libraries.count;
+    const { keyspace } = this.#server;
+    return sum(this.#byDb((db) => keyspace.size(db))) +
+      this.#storage.scripting.libraries.count;
   }
 
   #describe(): OldData {
     const { history: { id }, offset } = this.#stream;
-    const changes = this.#server.core.x.dirtyCount();
+    const { core, keyspace } = this.#server;
+    const changes = core.x.dirtyCount();
     const old = this.#old;
     const isSame = old?.id === id && old.offset === offset &&
       old.changes === changes;
@@ -118,33 +142,37 @@ export class SyncGuard {
       changes,
       keys: this.#countKeys(),
       isKnown: id !== this.#unknownId,
-      keysByDb: this.#keysByDb(),
+      lastingKeysByDb: this.#byDb((db) =>
+        keyspace.size(db) - keyspace.volatileSize(db)
+      ),
     };
   }
 
   /**
    * Rejects with {@linkcode LinkLost} if the master seems to have lost the data, and nobody
    * has ordered the sync. In a cluster the shard decides instead.
-   *
-   * @param abandoned the lineages that the master has left by order
    */
   async admit(
     { id }: Position,
     transfer: Transfer,
-    abandoned: readonly string[],
+    link: MasterLink,
   ): Promise<void> {
+    const { abandoned } = link.origin;
     const old = this.#describe();
     const lineage = lineageOf(old.id);
-    if (lineage === lineageOf(id)) return;
     if (this.#isOrdered || abandoned.includes(lineage)) {
-      this.abandoned = [...new Set([lineage, ...abandoned, ...this.abandoned])]
+      if (lineage === lineageOf(id)) return;
+      this.#abandoned = [
+        ...new Set([lineage, ...abandoned, ...this.#abandoned]),
+      ]
         .filter((one) => one !== lineageOf(id)).slice(0, ABANDONED_MAX);
       return;
     }
     // A master that was refused stays so, however many new keys it gets.
     const why = id === this.#refused?.id
       ? this.#refused.why
-      : await this.#lossIn(id, transfer, old);
+      : await this.#lossIn(id, transfer, link, old);
+    if (link.transfer !== transfer) throw new LinkLost("attempt cancelled");
     this.#refused = why && { id, why };
     if (why === undefined) return;
     const keep = this.#storage.rollback.isOnlyInFiles
@@ -153,29 +181,77 @@ export class SyncGuard {
     throw new LinkLost(
       `Refusing a full sync: the master ${
         REASONS[why]
-      }, and its replication ID is unrelated to this replica's. To keep this replica's data, ${keep} and make the master its replica, or restart the master with its files. To discard it, run REPLICAOF with the master's address here.`,
+      }. To keep this replica's data, ${keep} and make the master its replica, or restart the master with its files. To discard it, as after a deliberate FLUSHALL, run REPLICAOF with the master's address here.`,
       true,
     );
   }
 
-  /** The sign, if there is one, that a master of another lineage has lost the data. */
+  /** The sign, if there is one, that a master has lost the data. */
   async #lossIn(
     id: string,
     transfer: Transfer,
+    link: MasterLink,
     old: OldData,
   ): Promise<SyncRefusal | undefined> {
     const start = emptyStartOf(id);
     // Servers that both persist nothing are a cache, which must not need an operator.
     const isCache = !this.#storage.isPersistent && start !== "persistent";
     if (old.keys === 0 || isCache) return undefined;
+    if (lineageOf(id) === lineageOf(old.id)) {
+      const isLost = this.#isFromOlderFiles(id, link.origin.restart, old) &&
+        await this.#lacksKeys(transfer, link, old);
+      return isLost ? "master_lost_writes" : undefined;
+    }
     if (start !== undefined && old.isKnown) {
       return "master_started_empty";
     }
     // One of the IDs says nothing about the data: a healthy Redis changes its own too.
-    const counts = await transfer.peek(scanHeader);
-    if (counts === undefined) return undefined;
-    const missing = sum(old.keysByDb.slice(0, counts.endDb)) - counts.keys;
-    return missing > sum(old.keysByDb) / 2 ? "master_lacks_keys" : undefined;
+    const isLost = await this.#lacksKeys(transfer, link, old);
+    return isLost ? "master_lacks_keys" : undefined;
+  }
+
+  #liveKeysByDb(old: OldData): readonly number[] {
+    return this.#storage.rollback.isOnlyInFiles
+      ? old.lastingKeysByDb
+      : this.#byDb((db) => liveKeys(this.#server, db));
+  }
+
+  /**
+   * Whether the master has restarted from an earlier state of this replica's data, with fewer
+   * than half of the keys. No command has deleted those, or this replica would lack them too.
+   */
+  #isFromOlderFiles(
+    id: string,
+    restart: Restart | undefined,
+    old: OldData,
+  ): boolean {
+    const { history } = this.#stream;
+    if (history.endOf(id) !== undefined) return false;
+    // A further restart may have hidden the first.
+    if (this.refusal === "master_lost_writes") return true;
+    return restart !== undefined && restart.offset < old.offset &&
+      history.includes(restart.id, restart.offset) &&
+      restart.keys < sum(this.#liveKeysByDb(old)) / 2;
+  }
+
+  /** Whether the master has fewer than half of this replica's live keys. */
+  async #lacksKeys(
+    transfer: Transfer,
+    link: MasterLink,
+    old: OldData,
+  ): Promise<boolean> {
+    const { keys = 0, endDb = 0 } = await transfer.peek(scanHeader) ?? {};
+    const own = this.#liveKeysByDb(old);
+    const half = sum(own) / 2;
+    if (keys >= half) return false;
+    // The header of a Redis counts only its first database.
+    const rest = endDb === Infinity ? 0 : await link.countKeys(endDb);
+    if (rest !== undefined) return keys + rest < half;
+    if (sum(own.slice(0, endDb)) - keys > half) return true;
+    this.#server.log.replication.warning(
+      `Cannot tell whether the master still has the keys of database ${endDb} and above. Allow this replica's user to run INFO on the master.`,
+    );
+    return false;
   }
 
   /**

@@ -24,6 +24,7 @@ import { LinkLost } from "./link_lost.ts";
 import {
   type Introduction,
   MasterSession,
+  type Origin,
   type Position,
   type SyncAnswer,
 } from "./master_session.ts";
@@ -167,6 +168,8 @@ export class MasterLink {
   #transfer: Transfer | undefined = undefined;
   /** Second connection, by which a snapshot comes. */
   #channel: MasterSession | undefined = undefined;
+  /** The connection on which the master is asked for its count of keys. */
+  #inquiry: MasterSession | undefined = undefined;
   /** Second connections in a row that have come to nothing. */
   #failedChannels = 0;
   /** Stream behind the last snapshot that came by a second connection. */
@@ -215,9 +218,27 @@ export class MasterLink {
     return this.#transfer;
   }
 
-  /** See {@linkcode MasterSession.abandonedLineages}. */
-  get abandonedLineages(): readonly string[] {
-    return this.#session?.abandonedLineages ?? [];
+  /** What the master has said in the handshake of the present attempt. */
+  get origin(): Origin {
+    return this.#session?.origin ?? { abandoned: [] };
+  }
+
+  /** {@linkcode MasterSession.countKeys}, as a step of the present attempt and under its timeout. */
+  async countKeys(firstDb: number): Promise<number | undefined> {
+    const { log, introduction } = this.#parts;
+    const stream = await this.#connectAgain(this.#attempt);
+    const events = { onHeard: () => {}, onLost: () => {} };
+    const inquiry = this.#inquiry = new MasterSession(stream, log, events);
+    try {
+      return await inquiry.countKeys(introduction(), firstDb);
+    } finally {
+      if (this.#inquiry === inquiry) this.#closeInquiry();
+    }
+  }
+
+  #closeInquiry(): void {
+    this.#inquiry?.close();
+    this.#inquiry = undefined;
   }
 
   /** Memory of the stream that waits for a snapshot to be taken, now and at most. */
@@ -426,16 +447,23 @@ export class MasterLink {
     this.#direction?.onLoaded(position.offset);
   }
 
+  /** Makes a further connection for an attempt. */
+  async #connectAgain(attempt: number): Promise<Stream> {
+    const stream = await this.#parts.connect(
+      this.address,
+      this.#parts.timeoutMs(),
+    );
+    if (this.#isCurrent(attempt)) return stream;
+    stream.close();
+    throw new LinkLost("attempt cancelled");
+  }
+
   async #openChannel(
     session: MasterSession,
     attempt: number,
   ): Promise<ChannelSync> {
-    const { log, introduction, timeoutMs, heldBytesMax } = this.#parts;
-    const stream = await this.#parts.connect(this.address, timeoutMs());
-    if (!this.#isCurrent(attempt)) {
-      stream.close();
-      throw new LinkLost("attempt cancelled");
-    }
+    const { log, introduction, heldBytesMax } = this.#parts;
+    const stream = await this.#connectAgain(attempt);
     const channel = new MasterSession(stream, log, {
       onHeard: () => this.#noteHeard(),
       onLost: () => {
@@ -536,6 +564,7 @@ export class MasterLink {
     this.#session?.close();
     this.#session = undefined;
     this.#closeChannel();
+    this.#closeInquiry();
     this.#transfer = undefined;
     this.#held?.clear();
     if (state === "connected") {

@@ -37,6 +37,36 @@ export interface Position {
   readonly offset: number;
 }
 
+/** Where a master's files stood when it started from them, and how many keys they had. */
+export interface Restart extends Position {
+  readonly keys: number;
+}
+
+/** What an AiKv master says of its data's past, in its replies to `REPLCONF`. */
+export interface Origin {
+  /** The lineages that it was ordered to give up. */
+  readonly abandoned: readonly string[];
+  /** The restart with which its present history began, if it did. */
+  readonly restart?: Restart | undefined;
+}
+
+/** The words that follow `OK`. */
+export function originWords({ abandoned, restart }: Origin): readonly string[] {
+  if (restart === undefined) return abandoned;
+  const { id, offset, keys } = restart;
+  return [...abandoned, `restart:${id}:${offset}:${keys}`];
+}
+
+function originIn(reply: string): Origin {
+  const [, id, offset, keys] = RESTART.exec(reply) ?? [];
+  return {
+    abandoned: reply.split(" ").slice(1).filter((word) => !word.includes(":")),
+    restart: id
+      ? { id, offset: Number(offset), keys: Number(keys) }
+      : undefined,
+  };
+}
+
 /** A master's answer to a replica that asks for its stream. */
 export type SyncAnswer =
   /** All data come first, which are of this position. */
@@ -53,6 +83,8 @@ const CAPABILITIES = ["eof", "psync2"];
 /** A master that has no users yet, or wants a password first, answers so to PING. */
 const NEEDS_LOGIN = /^-(NOAUTH|NOPERM|ERR operation not permitted)/;
 const UNKNOWN_COMMAND = /^-ERR unknown command/;
+const RESTART = / restart:([^ ]{40}):(\d+):(\d+)/;
+const KEYSPACE_LINE = /^db(\d+):keys=(\d+)/;
 const FULL = /^\+FULLRESYNC ([^ ]{40}) (\d+)/;
 const CONTINUE = /^\+CONTINUE(?: ([^ ]{40}))?/;
 
@@ -60,8 +92,8 @@ const CONTINUE = /^\+CONTINUE(?: ([^ ]{40}))?/;
 export class MasterSession {
   readonly stream: Stream;
   readonly input: LinkInput;
-  /** The lineages that the master was ordered to give up, as it says in the handshake. */
-  abandonedLineages: readonly string[] = [];
+  /** Known after the handshake. */
+  origin: Origin = { abandoned: [] };
   readonly #log: Log;
   #isClosed = false;
   /** The commands that are not being sent yet. */
@@ -140,7 +172,7 @@ export class MasterSession {
     await this.#hearLogin(self);
     await this.#hear("listening-port");
     if (address !== null) await this.#hear("ip-address");
-    this.abandonedLineages = (await this.#hear("capa")).split(" ").slice(1);
+    this.origin = originIn(await this.#hear("capa"));
     await this.#hear("version");
   }
 
@@ -160,6 +192,35 @@ export class MasterSession {
       `Master does not support dual-channel replication: ${reply}`,
       true,
     );
+  }
+
+  /**
+   * On a connection of its own: the master's keys in the databases from `firstDb` on.
+   * Undefined if this user may not run INFO.
+   */
+  async countKeys(
+    self: Introduction,
+    firstDb: number,
+  ): Promise<number | undefined> {
+    this.#logIn(self);
+    this.command("INFO", "keyspace");
+    await this.#hearLogin(self);
+    const reply = await this.reply();
+    if (reply.startsWith("-NOPERM") || UNKNOWN_COMMAND.test(reply)) {
+      return undefined;
+    }
+    if (!/^\$\d+$/.test(reply)) {
+      throw new LinkLost(
+        `Unexpected reply to INFO from master: ${reply}`,
+        true,
+      );
+    }
+    let total = 0;
+    for (let line; (line = await this.input.line()) !== "";) {
+      const [, db, keys] = KEYSPACE_LINE.exec(line) ?? [];
+      if (Number(db) >= firstDb) total += Number(keys);
+    }
+    return total;
   }
 
   #logIn({ user, password }: Introduction): void {

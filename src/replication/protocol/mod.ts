@@ -25,8 +25,8 @@ export type {
   MasterLinkState,
   Takeover,
 } from "./master_link.ts";
-export { MasterSession } from "./master_session.ts";
-export type { Introduction, Position } from "./master_session.ts";
+export { MasterSession, originWords } from "./master_session.ts";
+export type { Introduction, Position, Restart } from "./master_session.ts";
 export type { Log } from "./parts.ts";
 export {
   ARCHIVE_CAPABILITY,
