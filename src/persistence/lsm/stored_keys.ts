@@ -308,9 +308,18 @@ export class StoredKeys {
     const first = this.#firstPlace(scan, placeRange(space, anywhere)) ??
       this.#firstPlace(scan, spaceRange(space));
     if (first === undefined) return undefined;
-    const slotStart = first - first % SLOT_PLACES;
-    return this.#fromWindows(db, slotStart, SLOT_PLACES, fraction) ??
+    return this.#fromSlot(db, first, fraction) ??
       this.#near(scan, db, first, fraction);
+  }
+
+  /** A key of a random window in the slot that has this place. */
+  #fromSlot(
+    db: number,
+    place: number,
+    fraction: () => number,
+  ): Uint8Array<ArrayBuffer> | undefined {
+    const start = place - place % SLOT_PLACES;
+    return this.#fromWindows(db, start, SLOT_PLACES, fraction);
   }
 
   /** A key of a random window among so many places; undefined if all windows that it tries are empty. */
@@ -322,15 +331,19 @@ export class StoredKeys {
   ): Uint8Array<ArrayBuffer> | undefined {
     using scan = this.#store.scan(VALUE_START_BYTES, true);
     const space = this.#space(db);
-    const share = Math.min(1, WINDOW_KEYS / this.#core.x.coldKeys(db));
+    const { x } = this.#core;
+    const keyCount = x.coldKeys(db) + x.keysInMemory(db);
+    const share = Math.min(1, WINDOW_KEYS / keyCount);
     const width = Math.ceil(places * share);
     const keyAt = (offset: number): Uint8Array =>
       placeRange(space, start + Math.min(Math.max(offset, 0), places)).from;
+    let key: Uint8Array<ArrayBuffer> | undefined;
     for (let tries = 0; tries < WINDOWS_MAX; tries++) {
       const offset = Math.floor(fraction() * (places + width)) - width;
       scan.seek(keyAt(offset), keyAt(offset + width));
       const keys: Uint8Array<ArrayBuffer>[] = [];
-      for (let looks = 0; looks < WINDOW_LOOKS_MAX; looks++) {
+      let looks = 0;
+      for (; looks < WINDOW_LOOKS_MAX; looks++) {
         const entry = this.#next(scan);
         if (entry === null) break;
         if (entry.isDeleted || !this.#matches(db, entry, ANY_KEY, true)) {
@@ -339,9 +352,15 @@ export class StoredKeys {
         keys.push(entry.key);
       }
       if (keys.length === 0) continue;
-      return keys[Math.floor(fraction() * keys.length)].slice(NAME_AT);
+      key = keys[Math.floor(fraction() * keys.length)];
+      // A window that overflows has met a hash tag, and shows only its first keys.
+      if (looks === WINDOW_LOOKS_MAX && places > SLOT_PLACES) {
+        return this.#fromSlot(db, placeOf(key), fraction) ?? key.slice(NAME_AT);
+      }
+      // Rejection sampling: a key with few neighbours would be chosen too often.
+      if (fraction() * WINDOW_KEYS < keys.length) break;
     }
-    return undefined;
+    return key?.slice(NAME_AT);
   }
 
   /** One of the first keys from a place on. */
