@@ -49,13 +49,15 @@ export function run(worker: Worker, count: number): Promise<Job[]> {
 export class Bench implements AsyncDisposable {
   /** Of the keys of all queues. */
   readonly prefix: string;
-  readonly #connection: { host: string; port: number; db: number };
+  readonly #connection;
   readonly #opened: { close(): Promise<void> }[] = [];
   readonly #errors: Error[] = [];
 
   constructor(port: number, prefix = "bull", db = 0) {
     this.prefix = prefix;
-    this.#connection = { host: "127.0.0.1", port, db };
+    // ioredis asks for a feature of Redis Cloud, which Redis 8.8 refuses too.
+    const maintNotifications = "disabled";
+    this.#connection = { host: "127.0.0.1", port, db, maintNotifications };
   }
 
   get #common() {
@@ -139,7 +141,6 @@ export async function runSteps(
   await using server = await startServer();
   await runStepsOn(server, context, steps);
   using client = await server.connect();
-  // Redis 7.0 counts errors here: it has no CLIENT SETINFO, which ioredis sends.
   assert.equal(await client.call("INFO", "errorstats"), "# Errorstats\r\n");
 }
 
