@@ -14,13 +14,9 @@ function parse(text: string, encoding = "utf8") {
   ) => [Buffer.from(key.name).toString(), key.expiresAt]);
 }
 
-Deno.test("the import reads Unicode, and refuses other encodings", () => {
-  for (const encoding of ["utf8", "utf16le"]) {
-    assert.deepEqual(parse(`\ufeff${CAFES}`, encoding), [["café", 0], [
-      "cafè",
-      0,
-    ]]);
-  }
+Deno.test("the import reads UTF-8, and refuses other encodings", () => {
+  assert.deepEqual(parse(`\ufeff${CAFES}`), [["café", 0], ["cafè", 0]]);
+  assert.throws(() => parse(`\ufeff${CAFES}`, "utf16le"), /UTF-16.*as UTF-8/);
   assert.throws(() => parse(CAFES, "latin1"), /Line 1 .* as UTF-8/);
   assert.deepEqual(parse(line(String.raw`"key":"😀\":\\xef\\xbf\\xbd\\\\"`)), [[
     '😀":\ufffd\\',
