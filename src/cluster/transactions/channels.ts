@@ -33,7 +33,7 @@ export interface ChannelsParts {
   /** A new mark of this node's own participant. */
   newMark(): number;
   hasRoom(bytes: number): boolean;
-  onWake(waiter: string, channel: Channel, key: string | undefined): void;
+  onWake(waiter: string, channel: Channel, key?: string, step?: string): void;
   onLost(channel: Channel): void;
 }
 
@@ -75,7 +75,8 @@ export class Channel implements WireEvents<Numbered<Reply>> {
 
   onMessage({ number, message }: Numbered<Reply>): void {
     if (message.status === "wake") {
-      return this.#parts.onWake(message.text, this, message.results[0]?.reply);
+      const [key, step] = message.results;
+      return this.#parts.onWake(message.text, this, key?.reply, step?.reply);
     }
     this.mark = Math.max(this.mark, message.seen?.mark ?? 0);
     this.#asked.take(number)?.take(message);

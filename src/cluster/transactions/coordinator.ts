@@ -195,7 +195,7 @@ export class Coordinator {
     for (let retries = 0;; retries++) {
       const claim = new ReplyClaim(this.#parts.copyBudget);
       const attempt = job.attempt = new Transaction({
-        id: this.newId() + job.idSuffix,
+        id: (job.waiter?.idPrefix ?? "") + this.newId() + job.idSuffix,
         kind: job.kind,
         map: this.#parts.map(),
         latestMap: this.#parts.map,

@@ -99,7 +99,8 @@ const CONTROLS = [
   "unwait",
   /**
    * Is answered when the `commit` or `decide` before it has been applied, and the clients that it
-   * woke are served. For a waiter: when the step that has woken it is over (node/reservations.ts).
+   * woke are served. For a waiter: when the step that has woken it is over (node/reservations.ts),
+   * unless `anchors` has `HAS_MORE` or `ADVANCE`.
    */
   "applied",
 ] as const;
@@ -150,7 +151,7 @@ const STATUSES = [
   "retry",
   /** The transaction fails with the error `text`. */
   "failed",
-  /** No reply: the waiter `text` is to try again. A result is the key at which it has its turn. */
+  /** No reply: the waiter `text` is to try again. The results are the key of its turn, and the step. */
   "wake",
   /** After `read`. */
   "seen",
@@ -170,16 +171,20 @@ export interface Reply {
 /** The text of a decider's `committed` if that has woken a client, so that `applied` should follow. */
 export const WOKE = "woke";
 
+/** In a move's `applied` to its source. The answer is `WOKE` when its destination is next (node/steps.ts). */
+export const HAS_MORE = 0;
+/** In a move's `applied` to its destination, which serves a level. The answer is `WOKE` if there is more. */
+export const ADVANCE = 1;
+
 /** A reply without results. */
 export function statusReply(status: Reply["status"], text = ""): Reply {
   return { status, text, anchor: 0, slotCount: 0, results: [] };
 }
 
 /** Wakes a waiter. Without a key, the participant has forgotten it. */
-export function wakeReply(waiter: string, key?: string): Reply {
-  const results = key === undefined
-    ? []
-    : [{ reply: key, hasEffects: false, wait: undefined }];
+export function wakeReply(waiter: string, key?: string, step = ""): Reply {
+  const results = (key === undefined ? [] : [key, step])
+    .map((reply) => ({ reply, hasEffects: false, wait: undefined }));
   return { ...statusReply("wake", waiter), results };
 }
 

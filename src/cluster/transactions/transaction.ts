@@ -56,6 +56,8 @@ export interface TransactionWaiter {
   readonly id: string;
   /** A slot is reserved for it, so it does not yield to the reservations of others. */
   readonly hasTurn: boolean;
+  /** Tells participants which step has woken it. */
+  readonly idPrefix: string;
   /** The participant at the other end may now know of the waiter. */
   note(channel: Channel): void;
 }

@@ -8,6 +8,7 @@ import type { Clock } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { within } from "../../base/sleep.ts";
 import type { Channel } from "./channels.ts";
+import { ADVANCE, HAS_MORE, WOKE } from "./messages.ts";
 import type { TransactionWaiter } from "./transaction.ts";
 
 /** The longest that a slot is kept for one woken client. */
@@ -17,6 +18,14 @@ export const RESERVATION_MS = 1000;
 export const URGENT = "u";
 /** Stands before that if a transaction has the commands of several clients, or of a pipeline. */
 export const BATCHED = "b";
+
+/** Follows the ID of the step with which the ID of a woken client's transaction begins. */
+const STEP_END = "@";
+
+export function stepOf(transactionId: string): string | undefined {
+  const end = transactionId.indexOf(STEP_END);
+  return end < 0 ? undefined : transactionId.slice(0, end);
+}
 
 export function isUrgent(transactionId: string): boolean {
   return transactionId.endsWith(URGENT);
@@ -30,6 +39,7 @@ export function isBatched(transactionId: string): boolean {
 /** A key at which a waiter has its turn, and the participant that has said so. */
 interface WakeUp {
   readonly key: string;
+  readonly step: string | undefined;
   readonly channel: Channel;
 }
 
@@ -61,6 +71,11 @@ export class Waiter implements TransactionWaiter {
     return this.#wakeUps.length > 0;
   }
 
+  get idPrefix(): string {
+    const step = this.#wakeUps[0]?.step;
+    return step ? step + STEP_END : "";
+  }
+
   /** The keys at which it has its turn, for an attempt that is about to look at them. */
   useTurn(): readonly string[] {
     this.#used = this.#wakeUps;
@@ -68,25 +83,46 @@ export class Waiter implements TransactionWaiter {
   }
 
   /** @param key undefined if the participant has forgotten the waiter */
-  wake(channel: Channel, key: string | undefined): void {
+  wake(channel: Channel, key?: string, step?: string): void {
     this.#wakeUps = key === undefined
       ? this.#wakeUps.filter((one) => one.channel !== channel)
-      : [...this.#wakeUps, { key, channel }];
+      : [...this.#wakeUps, { key, step, channel }];
     this.end("woken");
   }
 
-  /** It has been served: ends its turn, and resolves when the step that has woken it is over. */
-  async endTurn(): Promise<void> {
+  /**
+   * It has been served: ends its turn, and resolves when the step that has woken it is over.
+   * @param isMove its other shards hide its destination until then
+   */
+  async endTurn(isMove: boolean): Promise<void> {
     const sources = new Set(this.#used.map(({ channel }) => channel));
     if (sources.size === 0) return;
-    const steps = sources.values().map((channel) =>
-      new Promise((resolve) => {
-        channel.ask({ kind: "applied", id: this.id, anchors: [] }, resolve);
-        channel.tell("unwait", this.id);
-        this.channels.delete(channel);
-      })
-    );
+    const targets = isMove ? [...this.channels.difference(sources)] : [];
+    const steps = [...sources].map((source) => this.#follow(source, targets));
+    // The step would wait for a turn that it is given at another of its keys.
+    for (const channel of this.channels.difference(new Set(targets))) {
+      channel.tell("unwait", this.id);
+      this.channels.delete(channel);
+    }
     await within(Promise.all(steps), RESERVATION_MS, undefined);
+  }
+
+  /** Has the targets serve a level whenever the source says so, until its step is over. */
+  async #follow(source: Channel, targets: readonly Channel[]): Promise<void> {
+    let hasMore = targets.length > 0;
+    while (await this.#ask(source, hasMore ? [HAS_MORE] : [])) {
+      const levels = targets.map((target) => this.#ask(target, [ADVANCE]));
+      hasMore = (await Promise.all(levels)).includes(true);
+    }
+  }
+
+  #ask(channel: Channel, anchors: readonly number[]): Promise<boolean> {
+    return new Promise((resolve) =>
+      channel.ask(
+        { kind: "applied", id: this.id, anchors },
+        (reply) => resolve(reply?.text === WOKE),
+      )
+    );
   }
 
   /** Ends the present or the next wait. Being woken does not undo another reason. */
@@ -128,14 +164,14 @@ export class Waiters {
     for (const channel of channels) channel.tell("unwait", id);
   }
 
-  wake(id: string, channel: Channel, key: string | undefined): void {
-    this.#waiters.get(id)?.wake(channel, key);
+  wake(id: string, channel: Channel, key?: string, step?: string): void {
+    this.#waiters.get(id)?.wake(channel, key, step);
   }
 
   /** The participant behind a lost channel has forgotten its waiters. */
   noteLost(channel: Channel): void {
     for (const waiter of this.#waiters.values()) {
-      if (waiter.channels.delete(channel)) waiter.wake(channel, undefined);
+      if (waiter.channels.delete(channel)) waiter.wake(channel);
     }
   }
 }

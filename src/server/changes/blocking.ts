@@ -47,8 +47,12 @@ export interface KeyWatcher {
 
 /** Keeps keys for woken clients that cannot be served at once, in a cluster that forwards. */
 export interface KeyReservations {
-  /** Whether a client of another node has its turn to take from the key. */
-  isTaken(key: string): boolean;
+  /** Whether a key is kept from a client that the key `woken` has woken, for the clients of another. */
+  isTaken(key: string, woken: string): boolean;
+  /** Whether a key has to wait until the clients of one that has changed before are served. */
+  defers(key: string): boolean;
+  /** No key is ready, so the next to change belongs to another write. */
+  endServing(): void;
   /** Keeps other clients from a key whose woken client has been held up for so long; false if not. */
   keep(key: string, heldMs: number, writer: Client | undefined): boolean;
 }
@@ -359,8 +363,13 @@ export class BlockedKeys implements Blocking, KeyListener {
     if (current === undefined) this.#services.turns.tick();
     while (!this.#ready.isEmpty) {
       const line = this.#ready.shift();
-      if (line.isReady) this.#serveLine(line, current);
+      if (!line.isReady) continue;
+      if (this.reservations?.defers(line.key)) {
+        line.isReady = false;
+        this.#paused.add(line);
+      } else this.#serveLine(line, current);
     }
+    this.reservations?.endServing();
     if (current !== undefined && !current.isClosed) current.port.selectOutput();
   }
 
@@ -376,8 +385,11 @@ export class BlockedKeys implements Blocking, KeyListener {
         const one = place.waiter;
         if (one instanceof Waiting) {
           if (isKept) continue;
+          const wasDue = one.isDue;
           if (!this.#offer(one, line)) break walk;
           isKept = one.isDue && this.#keep(one, line, current);
+          // If this key is empty by then, it must not take from another out of turn.
+          if (this.reservations !== undefined) one.isDue &&= wasDue;
         } else if (one !== undefined && (one.hasNews || hasChanged)) {
           one.hasNews = true;
           if (isReserved && one.consumes) continue;
@@ -401,7 +413,10 @@ export class BlockedKeys implements Blocking, KeyListener {
         line.isReady = false;
         return false;
       }
-      if (!this.#mayServe(entry, waiting)) return true;
+      if (!this.#mayServe(entry, waiting)) {
+        waiting.heldSinceMs = undefined;
+        return true;
+      }
     }
     this.#wake(waiting, line);
     this.#changeLog.drain();
@@ -419,11 +434,12 @@ export class BlockedKeys implements Blocking, KeyListener {
   }
 
   /** Whether a client would take an element whose key is reserved for another. */
-  #wouldOvertake({ lines }: Waiting): boolean {
+  #wouldOvertake({ lines }: Waiting, woken: string): boolean {
     const { reservations } = this;
     return reservations !== undefined &&
       lines.some(({ db, key }) =>
-        reservations.isTaken(key) && this.#services.core.tryFind(db, key) !== 0
+        reservations.isTaken(key, woken) &&
+        this.#services.core.tryFind(db, key) !== 0
       );
   }
 
@@ -455,7 +471,7 @@ export class BlockedKeys implements Blocking, KeyListener {
     if (x.framePush() === 0) return;
     if (x.frameLoad(frame) !== 0) {
       waiting.isDue = this.#admission.holdsWoken(client, entry) ||
-        this.#wouldOvertake(waiting);
+        this.#wouldOvertake(waiting, line.key);
       if (waiting.isDue) {
         line.wantsAbsence = true;
         this.#paused.add(line);

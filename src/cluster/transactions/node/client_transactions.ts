@@ -574,7 +574,11 @@ export class ClientTransactions {
         throw end === "error" ? new Refusal(UNBLOCKED) : error;
       }
       const { reply, wait } = outcome;
-      if (wait === undefined) return await waiter.endTurn().then(() => reply);
+      if (wait === undefined) {
+        const { spanning } = this.#facts.traitsOf(statement);
+        await waiter.endTurn(spanning.endsWith("move"));
+        return reply;
+      }
       this.#busyWorkers.delete(client);
       ({ statement } = wait);
       untilMs ??= wait.timeoutMs === 0 ? Infinity : startMs + wait.timeoutMs;

@@ -30,8 +30,10 @@ import {
 } from "../errors.ts";
 import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
 import {
+  ADVANCE,
   type Author,
   type ControlRequest,
+  HAS_MORE,
   isRun,
   type LockSet,
   type Numbered,
@@ -44,7 +46,7 @@ import {
 } from "../messages.ts";
 import { bytesOf } from "../packed_statement.ts";
 import { RedoLog } from "../redo_log.ts";
-import { isBatched, isUrgent } from "../waiters.ts";
+import { isBatched, isUrgent, stepOf } from "../waiters.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import type { SlotGuard } from "./slot_guard.ts";
@@ -408,6 +410,8 @@ export class Participant {
     );
     this.#yield(request, request.locks);
     this.#needRoom(branch, request);
+    const step = request.isFirst && waiter !== "" && stepOf(branch.id);
+    if (step) session.offerDeferred(waiter, step);
     if (branch.anchor < 0) {
       branch.anchor = this.#checks.anchorFor(request);
       branch.nowMs = this.#server.clock.nowMs();
@@ -466,13 +470,8 @@ export class Participant {
         // No record means that it is applied only in the shard that had the record.
         this.#needAnchor(anchors);
         return answer("committed", "synced later");
-      case "applied": {
-        const reply = (): void =>
-          session.reply(number, statusReply("released"));
-        const served = this.#waking.get(id) ??
-          this.#guard.reservations.whenStepEnds(id);
-        return void (served?.then(reply) ?? reply());
-      }
+      case "applied":
+        return this.#applied(session, number, id, anchors[0]);
       case "outcome":
         return answer(this.#outcome(id, anchors));
       case "abort":
@@ -486,6 +485,17 @@ export class Participant {
       case "unwait":
         return session.unwait(id);
     }
+  }
+
+  #applied(session: Session, number: number, id: string, mode?: number): void {
+    const { reservations } = this.#guard;
+    const served = this.#waking.get(id) ??
+      (mode === ADVANCE
+        ? reservations.advance(id)
+        : reservations.follow(id, mode === HAS_MORE));
+    served.then((goesOn) =>
+      session.reply(number, statusReply("released", goesOn ? WOKE : ""))
+    );
   }
 
   #needAnchor([anchor]: readonly number[]): void {
@@ -595,11 +605,13 @@ export class Participant {
   #publish(branch: Branch): void {
     branch.redo.deliver();
     if (branch.author) this.#trials.reportChangesAs(branch.author);
-    const { reservations, reservations: { count } } = this.#guard;
-    this.#server.settleChanges(undefined);
+    const served = this.#guard.reservations.publish(
+      branch.id,
+      branch.waiter,
+      () => this.#server.settleChanges(undefined),
+    );
     this.#server.tracking.broadcast();
-    if (reservations.count === count) return;
-    const served = reservations.whenServedAfter(count);
+    if (served === undefined) return;
     this.#waking.set(branch.id, served);
     served.then(() => this.#waking.delete(branch.id));
   }

@@ -5,12 +5,12 @@
  *
  * - The slot of a key that has woken clients is _reserved_ until all of them have had their _turn_.
  *   Those that remove what they read have it one at a time, in the order of the key's queue.
- * - The destination of a move is _hidden_ until the step is over, so nobody sees only some moves.
+ * - That slot and the destination of a move are _hidden_ until the step is over, so nobody sees
+ *   only some moves.
  * - The writer and the woken clients are answered when the step is over.
  *
- * A move may wake another. Its turn ends only after the reservations that its commit has caused
- * (the Dijkstra-Scholten algorithm). A reservation waits only for younger ones, and a hidden slot
- * for reservations and for older hidden slots, which rules out cycles. Every turn has a deadline.
+ * A move may wake other clients, but only after its turn (steps.ts). So a turn waits for no other,
+ * which rules out cycles. Every turn has a deadline.
  */
 
 import type { Clock } from "../../../base/interfaces.ts";
@@ -22,7 +22,8 @@ import type {
   KeyReservations,
 } from "../../../server/changes/blocking.ts";
 import type { LockSet, RunRequest } from "../messages.ts";
-import { isUrgent, RESERVATION_MS } from "../waiters.ts";
+import { isUrgent, RESERVATION_MS, stepOf } from "../waiters.ts";
+import { type Step, Steps } from "./steps.ts";
 
 /** Stands for this node's own woken clients while they wait for a lock. */
 const LOCAL = "local";
@@ -32,14 +33,10 @@ const STARVED = "starved";
 const STARVED_MS = 100;
 
 interface Reservation {
-  /** Its place in the order of all reservations. */
-  readonly number: number;
   readonly turns: Set<Turn>;
   /** The one among them that may remove elements. */
   consumer: Turn | undefined;
-  /** The reservations that the moves of this node's own clients have caused. */
-  readonly caused: Promise<unknown>[];
-  readonly ended: PromiseWithResolvers<unknown>;
+  readonly ended: PromiseWithResolvers<void>;
 }
 
 /** The slots that are kept for one waiter. */
@@ -48,9 +45,10 @@ interface Turn {
   untilMs: number;
   readonly reserved: Set<number>;
   readonly hidden: Set<number>;
-  /** All of these have resolved when the step that has woken it is over. */
-  readonly step: Promise<unknown>[];
-  readonly ended: PromiseWithResolvers<void>;
+  /** Those that have woken it. */
+  readonly steps: Set<Step>;
+  /** The one that its move has begun here, if another shard has woken it. */
+  child?: Step;
   onOverdue?: (slots: ReadonlySet<number>) => void;
 }
 
@@ -68,18 +66,25 @@ export interface ReservationsParts {
 
 /** The reserved and hidden slots of a shard, and the slots that blocked clients may reserve. */
 export class Reservations implements KeyReservations {
-  /** How many there have been. */
-  count = 0;
+  readonly steps: Steps;
   readonly #parts: ReservationsParts;
   readonly #slots = new Map<number, Reservation>();
   /** By waiter. */
   readonly #turns = new Map<string, Turn>();
-  /** By slot: how many turns hide it, and how many of its keys waiters wait for. */
+  /** By slot: how many turns and steps hide it, and how many of its keys waiters wait for. */
   readonly #hidden = new Map<number, number>();
   readonly #awaited = new Map<number, number>();
+  #lastStep = 0;
 
   constructor(parts: ReservationsParts) {
     this.#parts = parts;
+    this.steps = new Steps({
+      clock: parts.clock,
+      slotOf: parts.slotOf,
+      countHidden: (slot, by) => this.#countHidden(slot, by),
+      resume: () => new Promise((resolve) => this.#resume(resolve)),
+      whenReleased: (slot) => this.#slots.get(slot)?.ended.promise,
+    });
   }
 
   get isAny(): boolean {
@@ -114,8 +119,9 @@ export class Reservations implements KeyReservations {
     const isWanted = (slot: number): boolean =>
       locks.whole !== undefined || locks.shared.includes(slot) ||
       locks.exclusive.includes(slot);
-    const slots = [...this.#slots].flatMap(([slot, { turns }]) =>
-      turns.has(this.#turns.get(own)!) ? [] : slot
+    // An attempt need not be marked as urgent to have a turn.
+    const slots = [...this.steps.all].flatMap((step) =>
+      this.#turns.get(own)?.steps.has(step) ? [] : [...step.slots]
     );
     for (const { waiter, hidden } of this.#turns.values()) {
       if (waiter !== own) slots.push(...hidden);
@@ -141,23 +147,62 @@ export class Reservations implements KeyReservations {
     for (const slot of slots) {
       if (hidden.has(slot)) continue;
       hidden.add(slot);
-      add(this.#hidden, slot, 1);
-      this.#parts.onChange(slot);
+      this.#countHidden(slot, 1);
     }
   }
 
-  /** Resolves when the reservations since `count` had this value have ended. */
-  whenServedAfter(count: number): Promise<unknown> {
-    return Promise.all(
-      this.#slots.values().filter(({ number }) => number > count)
-        .map(({ ended }) => ended.promise),
-    );
+  #countHidden(slot: number, by: 1 | -1): void {
+    add(this.#hidden, slot, by);
+    this.#parts.onChange(slot);
   }
 
-  /** Resolves when the step that has woken a waiter is over, which takes the end of its turn. */
-  whenStepEnds(waiter: string): Promise<unknown> | undefined {
+  /**
+   * Has `publish` show a transaction's changes to blocked clients. Unless it is a woken client's,
+   * and so within a step, the result resolves when those that it wakes are served.
+   */
+  publish(
+    id: string,
+    waiter: string,
+    publish: () => void,
+  ): Promise<void> | undefined {
     const turn = this.#turns.get(waiter);
-    return turn && Promise.all(turn.step);
+    const step = turn &&
+      (this.#stepOf(turn) ?? (turn.child ??= this.steps.begin(stepOf(id))));
+    const begun = this.steps.publish(id, step, publish);
+    return step === undefined ? begun?.ended.promise : undefined;
+  }
+
+  #stepOf(turn: Turn | undefined): Step | undefined {
+    return turn?.steps.values().find((step) => this.steps.all.has(step));
+  }
+
+  /**
+   * Resolves to false when the step that has woken a waiter is over, which takes the end of its turn.
+   * @param hasMore its move's child has more to serve: resolves to true when that is next
+   */
+  async follow(waiter: string, hasMore: boolean): Promise<boolean> {
+    const turn = this.#turns.get(waiter);
+    const step = this.steps.noteAdvanced(waiter) ?? this.#stepOf(turn);
+    if (step === undefined) return false;
+    if (hasMore) return await this.steps.enqueue(step, waiter).then(() => true);
+    const steps = [step, ...turn?.steps ?? []];
+    await Promise.all(steps.map(({ ended }) => ended.promise));
+    return false;
+  }
+
+  /** Has the child of a waiter's move serve one level, and resolves to whether there is more. */
+  async advance(waiter: string): Promise<boolean> {
+    const child = this.#turns.get(waiter)?.child;
+    await child?.advance();
+    return child !== undefined && child.queue.length > 0;
+  }
+
+  defers(key: string): boolean {
+    return this.steps.defers(key);
+  }
+
+  endServing(): void {
+    this.steps.endServing();
   }
 
   // --------------------------------------------------------------------- turns
@@ -168,60 +213,55 @@ export class Reservations implements KeyReservations {
       untilMs: this.#parts.clock.monotonicMs() + RESERVATION_MS,
       reserved: new Set(),
       hidden: new Set(),
-      step: [],
-      ended: Promise.withResolvers(),
+      steps: new Set(),
     }));
   }
 
   /**
-   * Gives a woken client its turn at a slot; false if it has to wait for another's.
-   * @param writer is answered when the reservation has ended
+   * Gives a woken client its turn at a key's slot; false if it has to wait for another's.
+   * @param writer is answered when the step is over
    * @param onOverdue is called before a turn ends at its deadline
    */
   take(
-    slot: number,
+    key: string,
     waiter: string,
     consumes: boolean,
     writer: Client | undefined,
     onOverdue?: Turn["onOverdue"],
   ): boolean {
+    const slot = this.#parts.slotOf(key);
     const reservation = this.#slots.getOrInsertComputed(slot, () => ({
-      number: ++this.count,
       turns: new Set(),
       consumer: undefined,
-      caused: [],
       ended: Promise.withResolvers(),
     }));
-    const { consumer, ended, turns } = reservation;
+    const { consumer, turns } = reservation;
+    const step = this.steps.of(key);
     if (consumes && (consumer?.waiter ?? waiter) !== waiter) return false;
     // Other moves can keep feeding the slot.
     writer?.port.holdReplies(
-      within(ended.promise, TRANSACTION_MS_MAX, 0).then(() => {}),
+      within(step.ended.promise, TRANSACTION_MS_MAX, undefined),
     );
+    if (waiter !== LOCAL) step.id ??= `${waiter}.${++this.#lastStep}`;
     const turn = this.#turnOf(waiter);
     if (onOverdue !== undefined) turn.onOverdue = onOverdue;
     if (consumes) reservation.consumer = turn;
-    if (turns.has(turn)) return true;
+    turn.steps.add(step);
     turns.add(turn);
     turn.reserved.add(slot);
-    turn.step.push(ended.promise);
-    for (const other of this.#hidden.has(slot) ? this.#turns.values() : []) {
-      const isUpstream = other.hidden.has(slot) && other.waiter !== STARVED;
-      if (isUpstream && other !== turn) turn.step.push(other.ended.promise);
-    }
-    this.#parts.onChange(slot);
     return true;
   }
 
-  isTaken(key: string): boolean {
-    if (this.#slots.size === 0) return false;
+  isTaken(key: string, woken: string): boolean {
+    if (!this.isAny) return false;
     const { consumer } = this.#slots.get(this.#parts.slotOf(key)) ?? {};
-    return consumer !== undefined && consumer.waiter !== LOCAL;
+    return consumer !== undefined && consumer.waiter !== LOCAL ||
+      this.steps.isForeign(key, woken);
   }
 
   keep(key: string, heldMs: number, writer: Client | undefined): boolean {
     return (this.isAny || this.#parts.hasLocks()) && heldMs < RESERVATION_MS &&
-      this.take(this.#parts.slotOf(key), LOCAL, true, writer);
+      this.take(key, LOCAL, true, writer);
   }
 
   /** Ends a waiter's turn, except at the slots whose keys it has yet to look at. */
@@ -233,34 +273,31 @@ export class Reservations implements KeyReservations {
     }
     if (turn.reserved.size > 0) return;
     this.#turns.delete(waiter);
-    for (const slot of turn.hidden) {
-      add(this.#hidden, slot, -1);
-      this.#parts.onChange(slot);
-    }
-    turn.ended.resolve();
+    for (const slot of turn.hidden) this.#countHidden(slot, -1);
+    if (turn.child !== undefined) this.steps.finish(turn.child);
     if (waiter !== LOCAL) this.serveHeldClients();
   }
 
   /** Other blocked clients come first, in their order. */
   #release(slot: number, turn: Turn): void {
     const reservation = this.#slots.get(slot)!;
-    const { count } = this;
     turn.reserved.delete(slot);
     reservation.turns.delete(turn);
     if (reservation.consumer === turn) reservation.consumer = undefined;
+    this.#resume(() => {
+      const isOver = reservation.turns.size === 0 &&
+        this.#slots.get(slot) === reservation;
+      if (!isOver) return;
+      this.#slots.delete(slot);
+      this.#parts.onChange(slot);
+      reservation.ended.resolve();
+    });
+  }
+
+  /** Calls back behind the blocked clients that `endPause` schedules. */
+  #resume(callback: () => void): void {
     this.#parts.blocking.endPause();
-    // This runs behind the blocked clients that `endPause` has just scheduled.
-    queueMicrotask(() =>
-      this.#parts.whenSettled(() => {
-        reservation.caused.push(this.whenServedAfter(count));
-        const isOver = reservation.turns.size === 0 &&
-          this.#slots.get(slot) === reservation;
-        if (!isOver) return;
-        this.#slots.delete(slot);
-        this.#parts.onChange(slot);
-        reservation.ended.resolve(Promise.all(reservation.caused));
-      })
-    );
+    queueMicrotask(() => this.#parts.whenSettled(callback));
   }
 
   /** Lets this node's own woken clients try again. Those that are still held up `keep` their keys. */

@@ -125,11 +125,11 @@ export class Session {
     const { reservations } = this.#owner;
     const slot = this.#server.core.slotOf(key);
     const wake = (writer: Client | undefined): boolean => {
-      if (!reservations.take(slot, waiter, consumes, writer, this.#onOverdue)) {
+      if (!reservations.take(key, waiter, consumes, writer, this.#onOverdue)) {
         return false;
       }
       watched.isUnseen = true;
-      this.reply(0, wakeReply(waiter, key));
+      this.reply(0, wakeReply(waiter, key, reservations.steps.of(key).id));
       return true;
     };
     const watched: WatchedKey = {
@@ -144,6 +144,15 @@ export class Session {
     keys.set(`${db}:${key}`, watched);
     this.#server.blocking.watch(watched, db, key);
     reservations.countWaiter(slot, 1);
+  }
+
+  /** A woken client may also take from the keys that its step has filled, and has yet to serve. */
+  offerDeferred(waiter: string, step: string): void {
+    const { steps } = this.#owner.reservations;
+    for (const { key, consumes } of this.#watched.get(waiter)?.values() ?? []) {
+      if (!consumes || !steps.isDeferredIn(key, step)) continue;
+      this.reply(0, wakeReply(waiter, key, step));
+    }
   }
 
   /** The node may have stalled, and each of its waiters would keep the slots for as long. */

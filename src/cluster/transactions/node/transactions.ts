@@ -88,7 +88,7 @@ export class Transactions {
       connectLocally: (events) => this.#connectLocally(events),
       newMark: () => server.core.x.slotVersionsTick(),
       hasRoom: (bytes) => server.heapRoom.take(bytes),
-      onWake: (waiter, channel, key) => waiters.wake(waiter, channel, key),
+      onWake: (...wakeUp) => waiters.wake(...wakeUp),
       onLost: (channel) => waiters.noteLost(channel),
     });
     const idPrefix = randomId(server.random).slice(0, 16);
