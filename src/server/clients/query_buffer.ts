@@ -131,7 +131,10 @@ export class QueryBuffer {
     let wanted = this.isSparing
       ? Math.max(bytes, LOGIN_QUERY_BYTES_MIN)
       : Math.max(bytes, this.#reservedBytes, QUERY_BYTES_MIN);
-    if (wanted === bytes && bytes > EXACT_BYTES_MAX) wanted += bytes >>> 1;
+    if (wanted === bytes && bytes > EXACT_BYTES_MAX) {
+      // The read that ends a long argument comes here too, and needs little more.
+      wanted += bytes >>> (bytes > LONG_BUFFER_BYTES ? 3 : 1);
+    }
     wanted = Math.min(wanted, QUERY_BYTES_MAX);
     return this.#resize(wanted) || this.#resize(bytes) ||
       this.#resizeAfterDemotion(wanted);
@@ -158,12 +161,7 @@ export class QueryBuffer {
     const bytes = this.#reservedBytes;
     if (bytes <= this.room - this.#start || this.isSparing) return;
     this.#moveToFront();
-    if (bytes <= this.room) return;
-    // The read that ends a long argument must fit, or it would grow the block by half.
-    const slack = bytes > LONG_BUFFER_BYTES ? READ_BYTES_MAX : 0;
-    this.#resize(
-      Math.min(Math.max(bytes + slack, QUERY_BYTES_MIN), QUERY_BYTES_MAX),
-    );
+    if (bytes > this.room) this.#resize(Math.max(bytes, QUERY_BYTES_MIN));
   }
 
   #moveToFront(): void {
