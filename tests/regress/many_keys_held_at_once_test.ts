@@ -2,7 +2,10 @@
 
 import assert from "node:assert/strict";
 import { COMMAND_TABLE } from "../../src/composition/mod.ts";
-import { TOO_MANY_COLD_KEYS } from "../../src/framework/errors.ts";
+import {
+  TOO_MANY_COLD_KEYS,
+  WORK_TOO_LARGE,
+} from "../../src/framework/errors.ts";
 import { startServer } from "../_support/mod.ts";
 
 const MIB = 2 ** 20;
@@ -175,14 +178,17 @@ for (const [engine, options] of Object.entries(ENGINES)) {
     for (const [count, create, commands] of kinds) {
       const keys = await test.fill(count, create);
       for (const [name, args] of Object.entries(commands)) {
+        // SORT's copies of the values reach their bound first.
+        const message = name.startsWith("sort")
+          ? WORK_TOO_LARGE
+          : TOO_MANY_COLD_KEYS;
         await assert.rejects(
           client.call(name, ...args(keys)),
-          { message: TOO_MANY_COLD_KEYS },
+          { message },
           name,
         );
         assert.equal(await client.call("DBSIZE"), count + 1);
-        // SORT, which comes last, also copies the values that it compares.
-        await test.assertPeakBelow(name.startsWith("sort") ? 170 : 80, name);
+        await test.assertPeakBelow(80, name);
       }
       if (create === string) {
         assert.equal(await client.call("GET", "k0"), VALUE);
