@@ -181,6 +181,8 @@ Deno.test("sets whose members expire give all memory back", async () => {
   let baseline = 0;
   for (let round = 0; round < 4; round++) {
     const random = new SeededRandom(7);
+    // SPOP must draw the same members, or a later round can grow a buffer further.
+    core.x.randomSeed(7n);
     const model = new Model();
     model.nowMs = test.nowMs;
     for (let i = 0; i < 1500; i++) {
