@@ -92,7 +92,7 @@ function parseDump(dump: unknown): Uint8Array {
 
 /** All keys of a file. Throws at the first line that is none, so that nothing is imported. */
 export function parseExport(file: Uint8Array): Exported[] {
-  const lines = byteString.toText(decodeTextFile(file)).split("\n");
+  const lines = byteString.toText(decodeTextFile(file, "import")).split("\n");
   const lineNumbers = new Map<string, number>();
   return lines.flatMap((line, index) => {
     if (line.trim() === "") return [];

@@ -108,11 +108,9 @@ browserTest(
       "skipped 1 that had expired",
     );
     // As a Windows editor saves it.
-    const saved = Buffer.from(
-      `\ufeff${text.replaceAll("\n", "\r\n")}`,
-      "utf16le",
-    );
-    await importing(saved, "Imported 34 keys.");
+    const saved = `\ufeff${text.replaceAll("\n", "\r\n")}`;
+    await importing(Buffer.from(saved, "utf16le"), "Save it as UTF-8");
+    await importing(Buffer.from(saved), "Imported 34 keys.");
     const sorted = (lines) => lines.split("\n").sort();
     assert.deepEqual(sorted(await exporting()), sorted(text));
     await page.context().close();
