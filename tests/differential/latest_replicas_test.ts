@@ -96,6 +96,14 @@ async function restore(client: RespClient, key = ""): Promise<void> {
   await client.call("RESTORE", key, 0, value.bytes, "REPLACE");
 }
 
+function refusal(reader) {
+  return until(
+    "the replica refuses",
+    async () =>
+      await infoField(reader, "aikv_sync_refused") === "master_lacks_keys",
+  );
+}
+
 for (const kind of ["redis", "valkey"] as const) {
   for (const engine of ["memory", "lsm"]) {
     latestTest(
@@ -265,11 +273,7 @@ for (const kind of ["redis", "valkey"] as const) {
       );
       await caughtUp(writer, reader);
       await changeId("FLUSHALL");
-      await until(
-        "the replica refuses",
-        async () =>
-          await infoField(reader, "aikv_sync_refused") === "master_lacks_keys",
-      );
+      await refusal(reader);
       assert.equal(await reader.call("DBSIZE"), 2);
     },
   );
@@ -278,7 +282,7 @@ for (const kind of ["redis", "valkey"] as const) {
 for (const kind of ["redis", "valkey"] as const) {
   latestTest(
     kind,
-    `a replica counts the keys in all databases of a ${kind}, if it may run INFO`,
+    `a replica counts the keys in all databases of a ${kind}, and refuses if it may not`,
     async () => {
       await using master = await startLatest(kind, OPTIONS);
       await using replica = await startServer({
@@ -309,6 +313,11 @@ for (const kind of ["redis", "valkey"] as const) {
       await replicate(master, replica);
       for (const [key, left] of [["a", 3], ["b", 2]] as const) {
         await changeId("DEL", key);
+        if (key === "a") {
+          await refusal(reader);
+          assert.equal(await reader.call("DBSIZE"), 4);
+          await reader.call("REPLICAOF", "127.0.0.1", master.port);
+        }
         await until(
           "the replica has synced",
           async () => await reader.call("DBSIZE").catch(() => 0) === left,
@@ -317,11 +326,7 @@ for (const kind of ["redis", "valkey"] as const) {
         await writer.call("ACL", "SETUSER", "copy", "+info");
       }
       await changeId("FLUSHDB");
-      await until(
-        "the replica refuses",
-        async () =>
-          await infoField(reader, "aikv_sync_refused") === "master_lacks_keys",
-      );
+      await refusal(reader);
       assert.equal(await reader.call("DBSIZE"), 2);
     },
   );

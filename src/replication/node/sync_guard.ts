@@ -241,17 +241,15 @@ export class SyncGuard {
     old: OldData,
   ): Promise<boolean> {
     const { keys = 0, endDb = 0 } = await transfer.peek(scanHeader) ?? {};
-    const own = this.#liveKeysByDb(old);
-    const half = sum(own) / 2;
+    const half = sum(this.#liveKeysByDb(old)) / 2;
     if (keys >= half) return false;
     // The header of a Redis counts only its first database.
     const rest = endDb === Infinity ? 0 : await link.countKeys(endDb);
     if (rest !== undefined) return keys + rest < half;
-    if (sum(own.slice(0, endDb)) - keys > half) return true;
     this.#server.log.replication.warning(
-      `Cannot tell whether the master still has the keys of database ${endDb} and above. Allow this replica's user to run INFO on the master.`,
+      `Cannot tell whether the master still has the keys of database ${endDb} and above, so they count as missing. Allow this replica's user to run INFO on the master.`,
     );
-    return false;
+    return true;
   }
 
   /**
