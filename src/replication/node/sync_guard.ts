@@ -41,15 +41,11 @@ interface OldData extends Position {
   /** The ID comes from a master or from the files. */
   readonly isKnown: boolean;
   /** The keys without a TTL. */
-  readonly lastingKeysByDb: readonly number[];
+  readonly lastingKeys: number;
   /** The core's count of changes, which also moves while no offset does. */
   readonly changes: number;
   /** Set once a copy has been attempted, so that a repeated sync does not wait again. */
   copy?: { readonly path: string | undefined };
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }
 
 /** Decides whether a full sync may replace the data, and whether they are set aside first. */
@@ -115,15 +111,17 @@ export class SyncGuard {
     this.#refused = undefined;
   }
 
-  #byDb(count: (db: number) => number): number[] {
+  #sumOverDbs(count: (db: number) => number): number {
     const { databases } = this.#server.keyspace;
-    return Array.from({ length: databases }, (_, db) => count(db));
+    let total = 0;
+    for (let db = 0; db < databases; db++) total += count(db);
+    return total;
   }
 
   /** A function library counts as a key. */
   #countKeys(): number {
     const { keyspace } = this.#server;
-    return sum(this.#byDb((db) => keyspace.size(db))) +
+    return this.#sumOverDbs((db) => keyspace.size(db)) +
       this.#storage.scripting.libraries.count;
   }
 
@@ -142,7 +140,7 @@ export class SyncGuard {
       changes,
       keys: this.#countKeys(),
       isKnown: id !== this.#unknownId,
-      lastingKeysByDb: this.#byDb((db) =>
+      lastingKeys: this.#sumOverDbs((db) =>
         keyspace.size(db) - keyspace.volatileSize(db)
       ),
     };
@@ -210,10 +208,10 @@ export class SyncGuard {
     return isLost ? "master_lacks_keys" : undefined;
   }
 
-  #liveKeysByDb(old: OldData): readonly number[] {
+  #liveKeys(old: OldData): number {
     return this.#storage.rollback.isOnlyInFiles
-      ? old.lastingKeysByDb
-      : this.#byDb((db) => liveKeys(this.#server, db));
+      ? old.lastingKeys
+      : this.#sumOverDbs((db) => liveKeys(this.#server, db));
   }
 
   /**
@@ -231,7 +229,7 @@ export class SyncGuard {
     if (this.refusal === "master_lost_writes") return true;
     return restart !== undefined && restart.offset < old.offset &&
       history.includes(restart.id, restart.offset) &&
-      restart.keys < sum(this.#liveKeysByDb(old)) / 2;
+      restart.keys < this.#liveKeys(old) / 2;
   }
 
   /** Whether the master has fewer than half of this replica's live keys. */
@@ -241,7 +239,7 @@ export class SyncGuard {
     old: OldData,
   ): Promise<boolean> {
     const { keys = 0, endDb = 0 } = await transfer.peek(scanHeader) ?? {};
-    const half = sum(this.#liveKeysByDb(old)) / 2;
+    const half = this.#liveKeys(old) / 2;
     if (keys >= half) return false;
     // The header of a Redis counts only its first database.
     const rest = endDb === Infinity ? 0 : await link.countKeys(endDb);
