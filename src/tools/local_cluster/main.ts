@@ -81,6 +81,10 @@ async function dispatch(
     const { serve } = await import("../machine/serve.ts");
     return await serve(parts, parseServe(rest, here, checkDirectory));
   }
+  if (command === "certificates") {
+    const { writeCertificates } = await import("../machine/certificates.ts");
+    return writeCertificates(files, rest);
+  }
   if (command === "take-over") {
     const { takeOver } = await import("../machine/take_over.ts");
     return await takeOver(parts, parseTakeOver(rest, here));

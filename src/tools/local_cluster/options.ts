@@ -38,6 +38,7 @@ export const USAGE =
        aikv-cluster serve [CONFIG-FILE] --machines LIST --secret-file FILE
                           [--OPTION VALUE]...
        aikv-cluster take-over [--dir DIRECTORY] [--accept-data-loss yes]
+       aikv-cluster certificates --secret-file FILE --hosts LIST --dir DIRECTORY
        aikv-cluster stop [--dir DIRECTORY]
        aikv-cluster status [--dir DIRECTORY | --node HOST:PORT]
        aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [OPTION]...
@@ -70,6 +71,10 @@ same command on each. It supervises a node and an etcd member, and takes --port,
 
 take-over has the last machine go on alone, after saying what may be lost.
 
+certificates writes authorities.crt, own.crt and own.key, as serve derives them
+from the secret, for a node (cluster-certificates) or an etcd member that runs
+without serve. LIST has its host names and IP addresses.
+
 These commands administer a running cluster: a local one by --dir, or any by
 --node, the address of one of its nodes. NODES is HOST:PORT,HOST:PORT...
 
@@ -98,7 +103,7 @@ These commands administer a running cluster: a local one by --dir, or any by
 
 const COMMANDS = [
   ...["start", "serve", "take-over", "stop", "status", "apply"],
-  ...["add-shard", "remove-shard"],
+  ...["add-shard", "remove-shard", "certificates"],
   ...["rebalance", "replace", "restore-masters", "rotate-secret", "compare"],
 ];
 const OWN_OPTIONS = ["nodes", "replicas", "daemonize"];

@@ -18,7 +18,7 @@ const VALIDITY = {
 } as const;
 const COORDINATE_BYTES = 32;
 
-/** PEM texts for etcd and its clients. */
+/** PEM texts for etcd and the nodes. */
 export interface Credentials {
   readonly authorities: readonly string[];
   readonly own: Certificate;
@@ -54,10 +54,10 @@ function authorityOf(secret: string): Party {
   };
 }
 
-/** A certificate for `host` from the first secret, and the authorities of all. */
+/** A certificate for `hosts` from the first secret, and the authorities of all. */
 export function credentialsOf(
   secrets: readonly string[],
-  host: string,
+  ...hosts: readonly string[]
 ): Credentials {
   const authorities = secrets.map(authorityOf);
   return {
@@ -66,7 +66,7 @@ export function credentialsOf(
     ),
     own: issue(newParty("AiKv machine"), authorities[0], {
       serial: 2,
-      hosts: [host],
+      hosts,
       ...VALIDITY,
     }),
   };
