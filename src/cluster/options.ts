@@ -61,10 +61,10 @@ export const CLUSTER_OPTIONS = [
   option.string(
     "cluster-store",
     "file:",
-    "Where the cluster keeps its topology. For nodes on one machine: `file:` (in `~/.local/state/aikv-cluster`) or `file:/dir`. For etcd: `etcd://host:port,host:port/prefix`, or with TLS `etcds://user:password@host/prefix?cacert=ca.pem&cert=c.pem&key=k.pem`.",
+    "Where the cluster keeps its topology. For nodes on one machine: `file:` (in `~/.local/state/aikv-cluster`) or `file:/dir`. For etcd: `etcd://host:port,host:port/prefix`, or with TLS `etcds://user:password@host/prefix?cacert=ca.pem&cert=c.pem&key=k.pem`. `CONFIG SET` can change all but the prefix of an etcd address, and reads its files again.",
     {
       form: "path",
-      isImmutable: true,
+      isVolatile: true,
       isSensitive: true,
       since: "aikv",
       validate: checkStore,

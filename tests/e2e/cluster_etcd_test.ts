@@ -3,13 +3,12 @@
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
 import { ConnectionClosedError, findFreePort } from "../_support/mod.ts";
-import {
-  etcdTest,
-  type TestEtcd,
-} from "../unit/cluster/metadata_store/_etcd.ts";
+import { etcdTest, TestEtcd } from "../unit/cluster/metadata_store/_etcd.ts";
 import { until } from "../unit/cluster/metadata_store/store_suite.ts";
 
 const WAIT_MS = 60_000;
+
+const addressOf = (endpoint: string) => endpoint.replace("http:", "etcd:");
 
 const FAULTS = {
   unreachable: {
@@ -32,7 +31,7 @@ for (const [state, fault] of Object.entries(FAULTS)) {
   etcdTest(
     `a shard that loses its replica while etcd is ${state} says so, and returns`,
     async (etcd) => {
-      const store = etcd.endpoints[0].replace("http:", "etcd:");
+      const store = addressOf(etcd.endpoints[0]);
       await using cluster = await TestCluster.create(1, {
         options: [
           "--cluster-store",
@@ -100,3 +99,74 @@ for (const [state, fault] of Object.entries(FAULTS)) {
     { more: { "quota-backend-bytes": 4_000_000 } },
   );
 }
+
+etcdTest(
+  "a running shard moves to another member of its etcd, but not to another etcd",
+  async (etcd) => {
+    const [first, second] = etcd.endpoints.map(addressOf);
+    await using cluster = await TestCluster.create(1, {
+      options: [
+        "--cluster-store",
+        first,
+        "--cluster-secret",
+        "known to this test only",
+      ],
+    });
+    await cluster.addReplicas();
+    const master = await cluster.masterOf(0);
+    const replica = cluster.nodes.find((node) => node !== master)!;
+    using client = await master.connect({ timeoutMs: WAIT_MS });
+    using other = await replica.connect({ timeoutMs: WAIT_MS });
+    const setStore = (address: string, on = client) =>
+      on.call("CONFIG", "SET", "cluster-store", address);
+    const store = etcd.open({ endpoints: etcd.endpoints.slice(1) }, "aikv");
+    const leases = async () => (await store.read("alive/")).entries;
+    const before = await leases();
+    assert.equal(before.size, 2);
+
+    await assert.rejects(setStore(`${second}/shop`), /only by a restart/);
+    await assert.rejects(setStore("file:"), /only by a restart/);
+    await assert.rejects(
+      setStore(`${second.replace(":", "s:")}?cacert=/nowhere/ca.pem`),
+      /cannot read \/nowhere\/ca.pem/,
+    );
+    for (const each of [client, other]) await setStore(second, each);
+    assert.deepEqual(await leases(), before);
+    await etcd.killMember(0);
+    await until(
+      () => store.read("").then(() => true, () => false),
+      "a leader of etcd",
+      WAIT_MS,
+    );
+    // The replica learns of this through its watch.
+    await client.call("CLUSTER", "DELSLOTS", 0);
+    await until(
+      async () =>
+        /slots_assigned:16383/.test(
+          String(await other.call("CLUSTER", "INFO")),
+        ),
+      "the change at the replica",
+      WAIT_MS,
+    );
+
+    const foreign = await TestEtcd.start();
+    try {
+      await setStore(addressOf(foreign.endpoints[0]));
+      await until(
+        () => /unreachable: .* belongs to another etcd/.test(master.logs),
+        "the warning",
+        WAIT_MS,
+      );
+      assert.equal((await foreign.open({}, "aikv").read("")).entries.size, 0);
+    } finally {
+      await foreign.stop();
+    }
+    await setStore(second);
+    await until(
+      () => /store is available again/.test(master.logs),
+      "the store's return",
+      WAIT_MS,
+    );
+  },
+  { memberCount: 3 },
+);

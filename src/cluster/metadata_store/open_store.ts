@@ -33,9 +33,15 @@ export interface OpenStore {
   readonly name: string;
   /** Where it is on this machine; undefined for a store elsewhere. */
   readonly folder?: string;
-  /** Reads its TLS files again. Throws {@linkcode StoreError}, and then keeps the former ones. */
-  readonly reloadTls?: () => void;
+  /**
+   * Continues with other hosts of the same store, and reads the TLS files again. Throws
+   * {@linkcode StoreError}, and then changes nothing.
+   */
+  readonly reconfigure?: (address: StoreAddress) => void;
 }
+
+const ANOTHER_STORE =
+  "the kind of store, its folder and its prefix change only by a restart";
 
 /** Throws {@linkcode StoreError}. Whether it can be reached, the first reading shows. */
 export function openStore(address: StoreAddress, world: StoreWorld): OpenStore {
@@ -54,6 +60,10 @@ export function openStore(address: StoreAddress, world: StoreWorld): OpenStore {
     store: new FileStore(path, { files, random, isOwn, setTimer }),
     name: `file:${path}`,
     folder: path,
+    reconfigure(next): void {
+      const isSame = next.kind === "folder" && next.path === address.path;
+      if (!isSame) throw new StoreError(ANOTHER_STORE);
+    },
   };
 }
 
@@ -75,40 +85,55 @@ function ownFolder({ files, homePath }: StoreWorld): string {
   );
 }
 
-function openEtcd(
-  { endpoints, prefix, user, pemPaths }: EtcdAddress,
-  { files, openHttp }: StoreWorld,
-): OpenStore {
+function openEtcd(address: EtcdAddress, world: StoreWorld): OpenStore {
+  const { endpoints, prefix } = address;
+  const hosts = endpoints.map((endpoint) => new URL(endpoint).host);
+  const scheme = endpoints[0].startsWith("https:") ? "etcds" : "etcd";
+  let trust = readTrust(address, world);
+  const store = new EtcdStore(openHttp(address, trust, world), address, prefix);
+  return {
+    store,
+    name: `${scheme}://${hosts.join(",")}/${prefix}`,
+    reconfigure(next): void {
+      if (next.kind !== "etcd" || next.prefix !== prefix) {
+        throw new StoreError(ANOTHER_STORE);
+      }
+      const renewed = readTrust(next, world);
+      const isSame = JSON.stringify(renewed) === JSON.stringify(trust);
+      store.reconnect(
+        next,
+        isSame ? undefined : openHttp(next, renewed, world),
+      );
+      trust = renewed;
+    },
+  };
+}
+
+function readTrust(
+  { pemPaths }: EtcdAddress,
+  { files }: StoreWorld,
+): HttpTrust {
   const { cacert, cert, key } = pemPaths;
   const read = (path: string) => readPem(files, path);
-  const readTrust = (): HttpTrust => ({
+  return {
     authorities: cacert === undefined ? [] : [read(cacert)],
     ...cert !== undefined && key !== undefined && {
       own: { certificate: read(cert), key: read(key) },
     },
-  });
-  const hosts = endpoints.map((endpoint) => new URL(endpoint).host);
-  const scheme = endpoints[0].startsWith("https:") ? "etcds" : "etcd";
-  const httpOf = (trust: HttpTrust): HttpClient => {
-    try {
-      return openHttp(trust);
-    } catch (error) {
-      const paths = Object.values(pemPaths).join(", ");
-      throw new StoreError(`cannot use ${paths}: ${(error as Error).message}`);
-    }
   };
-  let trust = readTrust();
-  const store = new EtcdStore(httpOf(trust), { endpoints, user }, prefix);
-  return {
-    store,
-    name: `${scheme}://${hosts.join(",")}/${prefix}`,
-    reloadTls(): void {
-      const renewed = readTrust();
-      if (JSON.stringify(renewed) === JSON.stringify(trust)) return;
-      store.useHttp(httpOf(renewed));
-      trust = renewed;
-    },
-  };
+}
+
+function openHttp(
+  { pemPaths }: EtcdAddress,
+  trust: HttpTrust,
+  world: StoreWorld,
+): HttpClient {
+  try {
+    return world.openHttp(trust);
+  } catch (error) {
+    const paths = Object.values(pemPaths).join(", ");
+    throw new StoreError(`cannot use ${paths}: ${(error as Error).message}`);
+  }
 }
 
 function readPem(files: Files, path: string): string {

@@ -2,7 +2,10 @@
 
 import { BUS_PORT_DISTANCE, PORT_MAX } from "../../base/address.ts";
 import { sleep } from "../../base/sleep.ts";
-import { parseStoreAddress } from "../metadata_store/address.ts";
+import {
+  parseStoreAddress,
+  type StoreAddress,
+} from "../metadata_store/address.ts";
 import {
   type OpenStore,
   openStore,
@@ -22,7 +25,7 @@ import {
   TLS_RELOAD_PROBLEM,
 } from "../../server/clients/tls_files.ts";
 import type { Server } from "../../server/server.ts";
-import { optionsOf } from "../options.ts";
+import { CLUSTER_OPTIONS, optionsOf } from "../options.ts";
 import { LabelIndexes } from "../../types/time_series/multi/node/label_indexes.ts";
 import { Storage } from "../../persistence/node/storage.ts";
 import { Cluster } from "./cluster.ts";
@@ -87,19 +90,28 @@ export async function joinCluster(
   return true;
 }
 
-/** Renews the store's certificates together with the server's. */
-function followTls({ config, log }: Server, reload: () => void): void {
-  config.onChange(TLS_RELOAD_OPTIONS, () => {
+/** Follows `cluster-store`, and renews the store's certificates together with the server's. */
+function followStore(
+  server: Pick<Server, "config" | "log">,
+  reconfigure: (address: StoreAddress) => void,
+): void {
+  const apply = (): string | null => {
     try {
-      reload();
+      reconfigure(parseStoreAddress(optionsOf(server).clusterStore));
       return null;
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
-      log.cluster.warning(
-        `Failed to configure TLS for the cluster store: ${error.message}`,
-      );
-      return TLS_RELOAD_PROBLEM;
+      return error.message;
     }
+  };
+  server.config.of(CLUSTER_OPTIONS).onChange("cluster-store", apply);
+  server.config.onChange(TLS_RELOAD_OPTIONS, () => {
+    const problem = apply();
+    if (problem === null) return null;
+    server.log.cluster.warning(
+      `Failed to configure TLS for the cluster store: ${problem}`,
+    );
+    return TLS_RELOAD_PROBLEM;
   });
 }
 
@@ -128,8 +140,8 @@ async function openNode(
     );
     const nodename = values.clusterAnnounceHumanNodename;
     if (nodename) log.cluster.notice(`This node is named ${nodename}`);
-    const { store, name, folder, reloadTls } = open();
-    if (reloadTls !== undefined) followTls(server, reloadTls);
+    const { store, name, folder, reconfigure } = open();
+    if (reconfigure !== undefined) followStore(server, reconfigure);
     log.cluster.notice(`Using cluster store ${name}`);
     const secrets = clusterSecrets(server, folder);
     if (secrets === undefined) {

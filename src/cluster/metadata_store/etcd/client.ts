@@ -34,6 +34,14 @@ interface Request {
   readonly message: EtcdMessage;
 }
 
+/** What is known of a member. */
+interface Member {
+  /** Requests since its last answer. */
+  misses: number;
+  /** It was named at the start, or has shown that it belongs to the same etcd. */
+  isVerified: boolean;
+}
+
 const ANSWER_MS_MAX = 3000;
 /**
  * Time without a message after which a stream is opened anew: the way to a member
@@ -48,11 +56,14 @@ const TOKEN_IS_OLD =
 /** Sends requests to etcd, and fails over between its members. */
 export class EtcdClient {
   #http: HttpClient;
-  readonly #settings: EtcdSettings;
+  #user: EtcdSettings["user"];
   readonly #answerMsMax: number;
-  #endpointIndex = 0;
-  /** By member, the requests since its last answer. */
-  readonly #misses: number[];
+  /** The member that is asked first. */
+  #endpoint: string;
+  /** By endpoint. */
+  #members: ReadonlyMap<string, Member>;
+  /** The ID of the etcd that has answered last. */
+  #clusterId: unknown = undefined;
   /** Aborted when requests go to another member or HTTP client, so that streams do, too. */
   #stay = new AbortController();
   readonly #end = new AbortController();
@@ -60,27 +71,43 @@ export class EtcdClient {
 
   constructor(http: HttpClient, settings: EtcdSettings) {
     this.#http = http;
-    this.#settings = settings;
-    this.#misses = settings.endpoints.map(() => 0);
+    this.#user = settings.user;
+    this.#endpoint = settings.endpoints[0];
+    this.#members = new Map(
+      settings.endpoints.map((one) => [one, { misses: 0, isVerified: true }]),
+    );
     this.#answerMsMax = settings.answerMsMax ?? ANSWER_MS_MAX;
   }
 
-  get #endpoint(): string {
-    return this.#settings.endpoints[this.#endpointIndex];
+  /** The other members, in the order in which to ask them. */
+  #others(): string[] {
+    const members = this.#members;
+    const all = [...members.keys()];
+    const index = all.indexOf(this.#endpoint);
+    return [...all.slice(index + 1), ...all.slice(0, index)]
+      .sort((one, other) =>
+        members.get(one)!.misses - members.get(other)!.misses
+      );
   }
 
-  /** The indexes of the other members, in the order in which to ask them. */
-  #others(): number[] {
-    const misses = this.#misses;
-    return misses.slice(1)
-      .map((_, step) => (this.#endpointIndex + 1 + step) % misses.length)
-      .sort((one, other) => misses[one] - misses[other]);
-  }
-
-  #goTo(index: number): void {
-    if (index === this.#endpointIndex) return;
-    this.#endpointIndex = index;
+  #goTo(endpoint: string): void {
+    if (endpoint === this.#endpoint || !this.#members.has(endpoint)) return;
+    this.#endpoint = endpoint;
     this.#endStreams();
+  }
+
+  /** Continues with other members of the same etcd, or as another user. */
+  useSettings({ endpoints, user }: EtcdSettings): void {
+    if (JSON.stringify(user) !== JSON.stringify(this.#user)) {
+      this.#user = user;
+      this.#token = undefined;
+      this.#endStreams();
+    }
+    this.#members = new Map(endpoints.map((one) => [
+      one,
+      this.#members.get(one) ?? { misses: 0, isVerified: false },
+    ]));
+    if (!this.#members.has(this.#endpoint)) this.#goTo(endpoints[0]);
   }
 
   #endStreams(): void {
@@ -103,8 +130,8 @@ export class EtcdClient {
   /** Asks the next member from now on, unless that has happened already. */
   #leave(endpoint: string): void {
     if (endpoint !== this.#endpoint) return;
-    this.#misses[this.#endpointIndex]++;
-    this.#goTo(this.#others()[0] ?? this.#endpointIndex);
+    this.#members.get(endpoint)!.misses++;
+    this.#goTo(this.#others()[0] ?? endpoint);
   }
 
   /**
@@ -112,17 +139,18 @@ export class EtcdClient {
    * one from then on. Rejects with {@linkcode EtcdError}.
    */
   ask(path: string, message: EtcdMessage): Promise<EtcdMessage> {
-    const { endpoints } = this.#settings;
-    const order = [this.#endpointIndex, ...this.#others()];
+    const members = this.#members;
+    const order = [this.#endpoint, ...this.#others()];
     return firstAnswer(
-      endpoints.length,
+      order.length,
       async (count, signal) => {
-        const index = order[count];
-        this.#misses[index]++;
-        const request = { endpoint: endpoints[index], path, message };
+        const endpoint = order[count];
+        const member = members.get(endpoint)!;
+        member.misses++;
+        const request = { endpoint, path, message };
         const answer = await this.#askMember(request, signal);
-        this.#misses[index] = 0;
-        this.#goTo(index);
+        member.misses = 0;
+        this.#goTo(endpoint);
         return answer;
       },
       (error) => error instanceof EtcdError && error.kind === "refused",
@@ -189,16 +217,43 @@ export class EtcdClient {
     }
   }
 
+  /**
+   * Rejects unless a member that was added at run time belongs to the etcd of the
+   * others. With a store of its own, a leader could go on while its replicas elect another.
+   */
+  async #verify(endpoint: string): Promise<void> {
+    const member = this.#members.get(endpoint);
+    if (member === undefined) {
+      throw new EtcdError("unreached", `${endpoint} has been removed`);
+    }
+    const request = { endpoint, path: "/v3/cluster/member/list", message: {} };
+    try {
+      const token = await this.#logIn(endpoint);
+      const answer = await this.#request(request, token, this.#end.signal);
+      const id = clusterIdOf(answer);
+      member.isVerified = id === (this.#clusterId ?? id);
+    } catch (error) {
+      if (!(error instanceof EtcdError)) throw error;
+      throw new EtcdError("unreached", error.message);
+    }
+    if (member.isVerified) return;
+    throw new EtcdError(
+      "unreached",
+      `${endpoint} belongs to another etcd cluster, to which a node moves only by a restart`,
+    );
+  }
+
   /** Runs a request with a token of the user's, and again with a new one if that is too old. */
   async #loggedIn<T>(
     endpoint: string,
     request: (token: string) => Promise<T>,
   ): Promise<T> {
+    if (!this.#members.get(endpoint)?.isVerified) await this.#verify(endpoint);
     const token = this.#token ??= await this.#logIn(endpoint);
     try {
       return await request(token);
     } catch (error) {
-      const isOld = this.#settings.user !== undefined &&
+      const isOld = this.#user !== undefined &&
         error instanceof EtcdError && TOKEN_IS_OLD.test(error.message);
       if (!isOld) throw error;
     }
@@ -208,7 +263,7 @@ export class EtcdClient {
 
   /** Resolves to an empty token where none is needed. */
   async #logIn(endpoint: string): Promise<string> {
-    const { user } = this.#settings;
+    const user = this.#user;
     if (user === undefined) return "";
     try {
       const message = { name: user.name, password: user.password };
@@ -225,11 +280,16 @@ export class EtcdClient {
     }
   }
 
-  #askMember(request: Request, signal: AbortSignal): Promise<EtcdMessage> {
-    return this.#loggedIn(
+  async #askMember(
+    request: Request,
+    signal: AbortSignal,
+  ): Promise<EtcdMessage> {
+    const answer = await this.#loggedIn(
       request.endpoint,
       (token) => this.#request(request, token, signal),
     );
+    this.#clusterId = clusterIdOf(answer) ?? this.#clusterId;
+    return answer;
   }
 
   async #request(
@@ -282,6 +342,10 @@ export class EtcdClient {
     this.#end.abort();
     this.#http.close();
   }
+}
+
+function clusterIdOf({ header }: EtcdMessage): unknown {
+  return (header as EtcdMessage | undefined)?.cluster_id;
 }
 
 function toEtcdError(error: unknown): EtcdError {

@@ -136,9 +136,13 @@ export class EtcdStore implements Store {
     return this.#leases.keep(String(answer.ID), givenMs, onEnded);
   }
 
-  /** Continues with an HTTP client that has other certificates. Leases and watches stay. */
-  useHttp(http: HttpClient): void {
-    this.#client.useHttp(http);
+  /**
+   * Continues with other members of the same etcd. Leases and watches stay.
+   * @param http present if the certificates have changed
+   */
+  reconnect(settings: EtcdSettings, http?: HttpClient): void {
+    this.#client.useSettings(settings);
+    if (http !== undefined) this.#client.useHttp(http);
   }
 
   close(): Promise<void> {
