@@ -50,6 +50,11 @@ export class Namespaces implements Disposable {
     );
   }
 
+  /** Words before a command that make it run at the bridge, whose device `hub` sees all traffic. */
+  get hubCommand(): readonly string[] {
+    return ["ip", "netns", "exec", this.#hub];
+  }
+
   /** Adds a machine with an address in 10.177.0.0/24 or fd77::/64. */
   plugIn(address: string): NetworkMachine {
     const index = this.#machineCount++;

@@ -8,9 +8,11 @@ import type { Node } from "./node.ts";
 import type { Site } from "./site.ts";
 import { userIn } from "./users.ts";
 
+type Reader = Pick<Node, "name" | "call" | "pipeline">;
+
 const isDocument = (key: string) => key.startsWith("doc:");
 
-async function readKeys(node: Node): Promise<Map<string, Value>> {
+async function readKeys(node: Reader): Promise<Map<string, Value>> {
   const keys: string[] = await node.call("KEYS", "*");
   assert.equal(new Set(keys).size, keys.length, "a key is in two shards");
   const strings = keys.filter((key) => !isDocument(key));
@@ -26,7 +28,10 @@ async function readKeys(node: Node): Promise<Map<string, Value>> {
 }
 
 /** Returns the documents that exist. */
-async function checkKeys({ model }: Site, node: Node): Promise<string[]> {
+export async function checkKeys(
+  { model }: Pick<Site, "model">,
+  node: Reader,
+): Promise<string[]> {
   const found = await readKeys(node);
   for (const key of new Set([...model.keys.keys(), ...found.keys()])) {
     model.keys.of(key).observe(found.get(key) ?? null, node.name);

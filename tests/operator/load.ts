@@ -16,7 +16,7 @@ interface Write {
 }
 
 /** `left:N` and `right:N` are always written together, and are often in different shards. */
-function drawWrite(random: SeededRandom, value: string): Write {
+export function drawWrite(random: SeededRandom, value: string): Write {
   // Many keys are written only once, so that no later write hides their loss.
   const id = random.chance(0.3) ? value : random.integer(1, 8);
   const pair = [`left:${id}`, `right:${id}`];

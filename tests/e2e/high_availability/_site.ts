@@ -1,8 +1,9 @@
 /** Machines in network namespaces that run the commands of docs/operating/high-availability.md. */
 
 import assert from "node:assert/strict";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { until } from "../../_support/contents.ts";
-import { repositoryRoot } from "../../_support/mod.ts";
+import { repositoryRoot, wholeNumberIn } from "../../_support/mod.ts";
 import { Namespaces } from "../../_support/namespaces.ts";
 import { programTest } from "../../unit/deploy/_programs.ts";
 import { blocksOf } from "../../unit/docs/_manual.ts";
@@ -10,6 +11,10 @@ import { blocksOf } from "../../unit/docs/_manual.ts";
 export const PASSWORD = "app-password";
 export const CLI = `REDISCLI_AUTH=${PASSWORD} redis-cli`;
 export const WAIT_MS = 120_000;
+export const DENO =
+  `${Deno.execPath()} run -A --no-check --config ${repositoryRoot}deno.json`;
+
+const LOG_CHARACTERS = wholeNumberIn("AIKV_MACHINES_LOG_CHARACTERS", 1) ?? 3000;
 
 /** The manual's first code block that has some words, for the namespaces' network. */
 export function manual(words) {
@@ -18,11 +23,28 @@ export function manual(words) {
     .replaceAll("10.0.0.", "10.177.0.");
 }
 
-class Program {
+/** Empty if the file, or the process that it describes, is gone. */
+function textOf(path) {
+  try {
+    return readFileSync(path, "utf8");
+  } catch (error) {
+    if (error.code === "ENOENT" || error.code === "ESRCH") return "";
+    throw error;
+  }
+}
+
+/** A shell script, run after some words that choose its namespace. */
+export class Program {
   text = "";
   code: number | undefined = undefined;
 
-  constructor(child) {
+  constructor([program, ...args], cwd, script) {
+    const child = new Deno.Command(program, {
+      args: [...args, "bash", "-c", `exec 2>&1; ${script}`],
+      cwd,
+      stdin: "null",
+      stdout: "piped",
+    }).spawn();
     this.pid = child.pid;
     const read = async () => {
       const output = child.stdout.pipeThrough(new TextDecoderStream());
@@ -40,10 +62,19 @@ class Program {
       return isSaid;
     }, WAIT_MS);
   }
+
+  /** Waits for its exit code and all of its output. */
+  async exit(waitMs = WAIT_MS) {
+    await until("it exits", () => this.code !== undefined, waitMs)
+      .catch((error) => assert.fail(`${error.message}:\n${this.text}`));
+    await this.read;
+    return this.code;
+  }
 }
 
 class Machine {
   programs = [];
+  isLost = false;
 
   constructor(site, { index, address, command }) {
     Object.assign(this, { site, index, address, command });
@@ -53,13 +84,7 @@ class Machine {
   }
 
   start(script) {
-    const [program, ...args] = this.command;
-    const started = new Program(new Deno.Command(program, {
-      args: [...args, "bash", "-c", `exec 2>&1; ${script}`],
-      cwd: this.directory,
-      stdin: "null",
-      stdout: "piped",
-    }).spawn());
+    const started = new Program(this.command, this.directory, script);
     this.programs.push(started);
     return started;
   }
@@ -94,8 +119,30 @@ class Machine {
     return this.site.network.processesOf(this.index);
   }
 
+  /** The processes whose command line matches. */
+  processesLike(pattern) {
+    return this.processes.filter((id) =>
+      pattern.test(textOf(`/proc/${id}/cmdline`))
+    );
+  }
+
+  /** The logs of its programs and nodes, by name. */
+  get logs() {
+    const folder = `${this.directory}/aikv-cluster`;
+    const nodes = existsSync(folder) ? readdirSync(folder).sort() : [];
+    return [
+      ...this.programs.map(({ pid, text }) => [
+        `process ${pid}`,
+        text.replace(/^\S+ \d+\n/gm, ""),
+      ]),
+      ...nodes.filter((name) => /^node\d+$/.test(name))
+        .map((name) => [name, textOf(`${folder}/${name}/server.log`)]),
+    ];
+  }
+
   /** As a loss of power: nobody is told. */
   async lose() {
+    this.isLost = true;
     this.site.network.cut(this.index);
     await until("its processes have ended", () => {
       this.site.network.killProcesses(this.index);
@@ -104,22 +151,27 @@ class Machine {
   }
 
   reconnect() {
+    this.isLost = false;
     this.site.network.heal(this.index);
   }
 
   wipe() {
-    Deno.removeSync(`${this.directory}/aikv-cluster`, { recursive: true });
+    rmSync(`${this.directory}/aikv-cluster`, { recursive: true, force: true });
   }
 }
 
 class Site {
   directory = Deno.makeTempDirSync({ prefix: "aikv-machines-" });
-  /** Three, a spare one, and that of the applications. */
-  network = new Namespaces(5);
-  machines = this.network.machines.map((one) => new Machine(this, one));
-  first = this.machines.slice(0, 3);
-  spare = this.machines[3];
-  applications = this.machines[4];
+
+  /** Has three first machines, some spare ones, and that of the applications. */
+  constructor(spareCount) {
+    this.network = new Namespaces(4 + spareCount);
+    this.machines = this.network.machines.map((one) => new Machine(this, one));
+    this.first = this.machines.slice(0, 3);
+    this.spares = this.machines.slice(3, -1);
+    [this.spare] = this.spares;
+    this.applications = this.machines.at(-1);
+  }
 
   async shareSecret() {
     const [{ directory }, ...others] = this.machines;
@@ -144,18 +196,11 @@ class Site {
   }
 
   get logs() {
-    return this.machines.flatMap(({ address, programs, directory }) => {
-      const texts = programs.map(({ text }) =>
-        text.replace(/^\S+ \d+\n/gm, "")
-      );
-      try {
-        const path = `${directory}/aikv-cluster/node1/server.log`;
-        texts.push(Deno.readTextFileSync(path));
-      } catch (error) {
-        if (!(error instanceof Deno.errors.NotFound)) throw error;
-      }
-      return texts.map((text) => `--- ${address}\n${text.slice(-3000)}`);
-    }).join("\n");
+    return this.machines.flatMap(({ address, logs }) =>
+      logs.map(([name, text]) =>
+        `--- ${address}, ${name}\n${text.slice(-LOG_CHARACTERS)}`
+      )
+    ).join("\n");
   }
 
   async [Symbol.asyncDispose]() {
@@ -171,13 +216,13 @@ class Site {
 }
 
 /** Declares a test with machines that have the secret; it prints their logs if it fails. */
-export function siteTest(programs, name, scenario) {
+export function siteTest(programs, name, scenario, spareCount = 1) {
   const problem = Namespaces.problem();
   if (problem !== undefined) {
     return Deno.test.ignore(`${name} (ignored: ${problem})`, () => {});
   }
   programTest(["etcd", "redis-cli", "openssl", ...programs], name, async () => {
-    await using site = new Site();
+    await using site = new Site(spareCount);
     try {
       await site.shareSecret();
       await scenario(site);

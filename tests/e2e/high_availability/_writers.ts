@@ -6,10 +6,7 @@
 import assert from "node:assert/strict";
 import { until } from "../../_support/contents.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
-import { CLI, PASSWORD, WAIT_MS } from "./_site.ts";
-
-const DENO =
-  `${Deno.execPath()} run -A --no-check --config ${repositoryRoot}deno.json`;
+import { CLI, DENO, PASSWORD, WAIT_MS } from "./_site.ts";
 
 /** The names of each program's writers. */
 const PROGRAMS = {
