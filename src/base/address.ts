@@ -7,14 +7,26 @@ export const BUS_PORT_DISTANCE = 10_000;
 
 /** A node's port for other nodes, by its options. */
 export function busPortOf(
-  { clusterPort, port, tlsCluster, tlsPort }: {
+  { clusterCertificates, clusterPort, port, tlsCluster, tlsPort }: {
+    readonly clusterCertificates: string | null;
     readonly clusterPort: number;
     readonly port: number;
     readonly tlsCluster: boolean;
     readonly tlsPort: number;
   },
 ): number {
-  return clusterPort || (tlsCluster ? tlsPort : port) + BUS_PORT_DISTANCE;
+  const base = clusterCertificates
+    ? clientPortOf({ port, tlsPort }, tlsCluster)
+    : (tlsCluster ? tlsPort : port);
+  return clusterPort || base + BUS_PORT_DISTANCE;
+}
+
+/** The port of the preferred kind, or the other one if that is closed. */
+export function clientPortOf(
+  { port, tlsPort }: { readonly port: number; readonly tlsPort: number },
+  prefersTls: boolean,
+): number {
+  return prefersTls ? tlsPort || port : port || tlsPort;
 }
 
 /** Options that decide whether a node has direct ports, and which. */

@@ -262,6 +262,10 @@ export interface Stream {
   readonly isTls?: boolean;
   /** Of a certificate that the peer was asked for, and that an authority has signed. */
   readonly certificate?: CertificateNames;
+  /** With TLS, while it is open: the peer's certificate and its issuers, as DER. */
+  readonly peerChain?: readonly Uint8Array[];
+  /** With TLS: has the next read return bytes that have been read already. */
+  unread?(bytes: Uint8Array): void;
   /** Number of the thread that has the socket, from 1 on; absent where none has it. */
   readonly ioThread?: number;
 }

@@ -419,7 +419,10 @@ export async function serve(
     early,
   );
   // By then loading has begun.
-  server.afterWaitingEvents(() => early.admit());
+  server.afterWaitingEvents(() => {
+    early.admit();
+    server.events.emit("accepting");
+  });
   // Clients that wait for the process id in the log may connect then, as to Redis.
   if (config.values.alwaysShowLogo) showLogo(config, log, process.id);
   log.notice("Server initialized");

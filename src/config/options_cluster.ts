@@ -15,6 +15,12 @@ export const SHARED_CLUSTER_OPTIONS = [
     "Cluster bus addresses of other nodes, as `host:port,host:port`. After its start, the node checks that each is reachable and uses the same `cluster-store` and `cluster-secret`, and logs what to do if not. It does not join them.",
     { alias: "peers", isImmutable: true, since: "aikv", validate: checkPeers },
   ),
+  string(
+    "cluster-certificates",
+    null,
+    "Folder with `authorities.crt`, `own.crt` and `own.key`. With it, all connections between nodes use mutual TLS and the cluster bus port, independently of the `tls-` options. Setting it again reads the files again.",
+    { form: "path", isVolatile: true, since: "aikv" },
+  ),
   oneOf(
     "cluster-acknowledge",
     "replicas",

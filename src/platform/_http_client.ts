@@ -17,7 +17,7 @@ import {
   HttpClientConnection,
   type ResponseHead,
 } from "./_http_connection.ts";
-import { assertKeyPair } from "./_key_pair.ts";
+import { assertKeyPair } from "../base/certificate_chain.ts";
 
 const CONNECT_MS_MAX = 10_000;
 /** The most idle connections to one server. */

@@ -2,7 +2,7 @@
 
 import type { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
-import type { TLSSocket } from "node:tls";
+import type { DetailedPeerCertificate, TLSSocket } from "node:tls";
 import {
   type CertificateNames,
   certificateNames,
@@ -16,6 +16,8 @@ const WRITE_BYTES_MAX = 256 * 1024;
 const UNREAD_BYTES_MAX = 128 * 1024;
 /** The good-bye of TLS waits so long for a peer that does not read. */
 const LINGER_MS = 5000;
+/** Certificates of a peer that are looked at; rustls allows six intermediates. */
+const CHAIN_MAX = 8;
 
 /** A read that waits for bytes. */
 interface PendingRead {
@@ -65,6 +67,16 @@ export class SocketStream implements Stream {
     socket.on("end", () => end());
     socket.on("close", () => end());
     socket.on("error", end);
+  }
+
+  get peerChain(): readonly Uint8Array[] {
+    const socket = this.#socket as Partial<TLSSocket>;
+    return chainOf(socket.getPeerCertificate?.(true) ?? null);
+  }
+
+  unread(bytes: Uint8Array): void {
+    this.#chunks.unshift(bytes);
+    this.#unreadBytes += bytes.length;
   }
 
   #take(chunk: Uint8Array): void {
@@ -156,6 +168,17 @@ export class SocketStream implements Stream {
     const timer = setTimeout(() => socket.destroy(), LINGER_MS);
     socket.once("close", () => clearTimeout(timer));
   }
+}
+
+/** A peer's certificate and its issuers, as DER. */
+export function chainOf(peer: DetailedPeerCertificate | null): Uint8Array[] {
+  const links = new Set<DetailedPeerCertificate>();
+  // A root is its own issuer.
+  for (let link = peer; link?.raw && !links.has(link);) {
+    if (links.add(link).size === CHAIN_MAX) break;
+    link = link.issuerCertificate;
+  }
+  return [...links].map(({ raw }) => raw);
 }
 
 /** The names of a peer that has shown a good certificate. */

@@ -16,6 +16,11 @@ import type {
 import type { Identity } from "./handshake.ts";
 import { Links } from "./links.ts";
 import { ProgressCounter } from "./progress_counter.ts";
+import {
+  type NodeAddress,
+  type NodeCertificates,
+  SecureConnections,
+} from "./secure_connections.ts";
 
 /** Name of the question that is a heartbeat; its text is a {@linkcode BusyHeartbeat} as JSON. */
 export const BUSY_QUESTION = "busy";
@@ -34,7 +39,9 @@ export interface HeartbeatPlan {
   readonly self: Identity;
   readonly secret: Uint8Array;
   /** Cluster ports of the shard's other nodes, by their names. */
-  readonly targets: ReadonlyMap<string, ConnectTarget>;
+  readonly targets: ReadonlyMap<string, ConnectTarget & NodeAddress>;
+  /** Those of `cluster-certificates`, with which only the addresses of `targets` count. */
+  readonly certificates?: NodeCertificates | undefined;
   /** The memory of the {@linkcode ProgressCounter}, and the longest time between its beats. */
   readonly progress: SharedArrayBuffer;
   readonly beatMs: number;
@@ -71,6 +78,7 @@ export class HeartbeatSender {
   readonly #parts: HeartbeatSenderParts;
   #plan: HeartbeatPlan;
   #links: Links;
+  readonly #secure: SecureConnections | undefined;
   readonly #progress: ProgressCounter;
   /** The count of the latest beat that was seen, and when the next one is due. */
   #beatCount: number | undefined = undefined;
@@ -80,6 +88,8 @@ export class HeartbeatSender {
   constructor(plan: HeartbeatPlan, parts: HeartbeatSenderParts) {
     this.#parts = parts;
     this.#plan = plan;
+    this.#secure = plan.certificates &&
+      new SecureConnections(parts, plan.certificates);
     this.#links = this.#newLinks(plan.self);
     this.#progress = new ProgressCounter(plan.progress);
     parts.line.listen((message) => this.#adopt(message as HeartbeatPlan));
@@ -94,8 +104,11 @@ export class HeartbeatSender {
       isAskingOnly: true,
       secret: () => this.#plan.secret,
       timeoutMs: () => this.#plan.linkTimeoutMs,
-      connect: (to, timeoutMs) =>
-        network.connect(this.#plan.targets.get(to)!, timeoutMs),
+      connect: (to, timeoutMs) => {
+        const target = this.#plan.targets.get(to)!;
+        return this.#secure?.connect(target, "bus", timeoutMs) ??
+          network.connect(target, timeoutMs);
+      },
       clock,
       random,
       log: NO_LOG,
@@ -106,6 +119,12 @@ export class HeartbeatSender {
     if (plan.self.node !== this.#plan.self.node) {
       this.#links.close();
       this.#links = this.#newLinks(plan.self);
+    }
+    const before = JSON.stringify(this.#plan.certificates);
+    if (JSON.stringify(plan.certificates) !== before) {
+      // A renewal would wait while this thread blocks, and heartbeats may be lost.
+      this.#secure!.certificates = plan.certificates!;
+      this.#links.keep([]);
     }
     this.#plan = plan;
     this.#links.keep(plan.targets.keys());

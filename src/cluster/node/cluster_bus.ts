@@ -1,5 +1,6 @@
 /** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
 
+import type { Stream } from "../../base/interfaces.ts";
 import type { Secrets } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
 import type { Link } from "../bus/link.ts";
@@ -10,9 +11,10 @@ import { type BusyNode, hearBusyNodes } from "../bus/node/busy_nodes.ts";
 import {
   ClusterPort,
   type ClusterPortSettings,
-  type NodeAddress,
 } from "../bus/node/cluster_port.ts";
+import type { NodeAddress } from "../bus/secure_connections.ts";
 import { HeartbeatThread } from "../bus/node/heartbeat_thread.ts";
+import { PortClients } from "../bus/node/port_clients.ts";
 import { DuplicateCheck } from "./duplicate_check.ts";
 import type { Identity } from "./identity.ts";
 import {
@@ -23,7 +25,7 @@ import {
 } from "./meeting.ts";
 import { OutdatedNodes } from "./outdated_nodes.ts";
 import { isOutdated } from "../topology/formats.ts";
-import { UNKNOWN_FACTS } from "../topology/node_facts.ts";
+import { type NodeFacts, UNKNOWN_FACTS } from "../topology/node_facts.ts";
 import { PeerCheck } from "./peer_check.ts";
 import { type Audience, Broadcasts } from "../bus/broadcasts.ts";
 import { ReachReports } from "./reach_reports.ts";
@@ -94,7 +96,8 @@ export class ClusterBus {
         events.onChange(node);
       },
     };
-    const port = this.#port = new ClusterPort(server, settings);
+    const clients = new PortClients(server);
+    const port = this.#port = new ClusterPort(server, settings, clients);
     this.heartbeats = new HeartbeatThread(server, port, settings);
     hearBusyNodes(server, this.links, events.onBusy);
     answerIdentityRequests(this.links);
@@ -129,6 +132,22 @@ export class ClusterBus {
       const reason = error instanceof Error ? error.message : error;
       return `ERR Cannot reach the node at ${host} on cluster bus port ${port}: ${reason}`;
     }
+  }
+
+  /** As `Sharding.connectToNode`. */
+  connectAsClient(
+    { host, port, busPort }: NodeAddress & { readonly busPort?: number },
+    timeoutMs: number,
+  ): Promise<Stream> | undefined {
+    busPort ??= this.#nodes.values().find(({ facts }) =>
+      hasClientPort(facts, host, port)
+    )?.facts.busPort;
+    if (busPort === undefined) return undefined;
+    return this.#port.secure?.connect(
+      { host, port: busPort },
+      "client",
+      timeoutMs,
+    );
   }
 
   /** Lets others in; false if the port cannot be had, and the log says why. */
@@ -202,6 +221,12 @@ export class ClusterBus {
   get overflowCount(): number {
     return this.#broadcasts.overflowCount;
   }
+}
+
+function hasClientPort(facts: NodeFacts, host: string, port: number): boolean {
+  const { forwardingPort, forwardingTlsPort, tlsPort } = facts;
+  return [facts.ip || "127.0.0.1", facts.hostname].includes(host) &&
+    [facts.port, tlsPort, forwardingPort, forwardingTlsPort].includes(port);
 }
 
 function isSameWay(one: Link, other: Link): boolean {

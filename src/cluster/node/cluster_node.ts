@@ -306,10 +306,15 @@ export class ClusterNode implements LocalNode, Sharding {
   get login(): Sharding["login"] {
     const hasUsers = this.catalog.isOn &&
       this.catalog.copy.of("users").size > 0;
-    return hasUsers || this.server.table.renamed.size > 0
+    const { config, table } = this.server;
+    const isSecure = Boolean(config.values.clusterCertificates);
+    return isSecure || hasUsers || table.renamed.size > 0
       ? this.#login.credentials
       : undefined;
   }
+
+  readonly connectToNode: Sharding["connectToNode"] = (address, timeoutMs) =>
+    this.bus.connectAsClient(address, timeoutMs);
 
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */
   allowsSafeShutdown(isForced: boolean): boolean {

@@ -3,7 +3,8 @@
 import { hostOf } from "../../base/address.ts";
 import type { Identity } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
-import type { ClusterPort, NodeAddress } from "../bus/node/cluster_port.ts";
+import type { ClusterPort } from "../bus/node/cluster_port.ts";
+import type { NodeAddress } from "../bus/secure_connections.ts";
 
 /** Address that CLUSTER MEET is given. */
 export interface MeetingPlace {

@@ -4,6 +4,7 @@
  * needs its copy any more, and holds up clients while nobody may answer them.
  */
 
+import { clientPortOf } from "../../base/address.ts";
 import { randomId } from "../../base/random_id.ts";
 import type { Executable, ShardSettings } from "../election/events.ts";
 import type { FoundCopy, SavedCopy } from "../election/held_copy.ts";
@@ -634,9 +635,9 @@ export class NodeShard {
     const others = document.shards.get(shard)?.nodes
       .filter((node) => node !== me) ?? [];
     return new Map(others.map((node) => {
-      const { ip, port, tlsPort } = nodes.get(node)!.facts;
-      const host = ip || "127.0.0.1";
-      return [node, { host, port: values.tlsReplication ? tlsPort : port }];
+      const { facts, facts: { ip, busPort } } = nodes.get(node)!;
+      const port = clientPortOf(facts, values.tlsReplication);
+      return [node, { host: ip || "127.0.0.1", port, busPort }];
     }));
   }
 

@@ -136,7 +136,7 @@ function findingOf(error: unknown): Finding {
   }
   const advice = error instanceof NewerPeer
     ? ""
-    : `. Check that this is its cluster bus port (cluster-port), and that both nodes agree on tls-cluster. ${SHARED_STORE}`;
+    : `. Check that this is its cluster bus port (cluster-port), and that both nodes agree on cluster-certificates and tls-cluster. ${SHARED_STORE}`;
   return {
     state: "rejected",
     text: `failed the handshake: ${reason}${advice}`,

@@ -1,7 +1,8 @@
 /** `cluster-shared-port`: the nodes of one machine listen on it together, and the kernel spreads its connections (SO_REUSEPORT). */
 
-import { hostsOf } from "../../server/clients/listen_targets.ts";
+import { hostsOf, tlsMaterial } from "../../server/clients/listen_targets.ts";
 import { SocketSet } from "../../server/clients/socket_set.ts";
+import { TLS_RELOAD_OPTIONS } from "../../server/clients/tls_files.ts";
 import type { Server } from "../../server/server.ts";
 import { optionsOf } from "../options.ts";
 
@@ -29,7 +30,17 @@ export class SharedPort {
         log.cluster.warning(
           `Stopped listening on the shared port: ${error.message}`,
         ),
-      onRefused: () => {},
+      onRefused: (reason, address) =>
+        log.clients.warning(
+          `Error accepting a client connection: ${reason} (addr=${address})`,
+        ),
+    });
+    config.onChange(["bind", "port", ...TLS_RELOAD_OPTIONS], () => {
+      const isServing = this.#wanted !== "";
+      this.#wanted = "";
+      this.update(isServing);
+      config.settle(this.#sockets.whenListening());
+      return null;
     });
     // A client may name its other connection by ID, which may have come to another node.
     if (optionsOf(server).clusterSharedPort === 0) return;
@@ -37,18 +48,25 @@ export class SharedPort {
   }
 
   update(isServing: boolean): void {
-    const { bind, clusterForward, clusterSharedPort: port, tcpBacklog } =
-      optionsOf(this.#server);
-    const isWanted = isServing && clusterForward && port !== 0;
-    const wanted = isWanted ? `${port} ${bind}` : "";
+    const values = optionsOf(this.#server);
+    const { bind, clusterSharedPort: port, tcpBacklog } = values;
+    const isWanted = isServing && values.clusterForward && port !== 0;
+    // A node without a plain port must not open one here.
+    const isTls = isWanted && values.port === 0 && values.tlsPort !== 0;
+    const wanted = isWanted ? `${port} ${bind} ${isTls}` : "";
     const isRetry = wanted === this.#wanted;
     const nowMs = this.#server.clock.monotonicMs();
     if (isRetry && nowMs < this.#retryMs) return;
     this.#wanted = wanted;
     const common = { port, backlog: tcpBacklog, isShared: true };
-    const targets = (isWanted ? hostsOf(bind) : [])
-      .map((host) => ({ kind: "tcp" as const, host, ...common }));
-    const isOpen = this.#sockets.reopen(targets, isRetry);
+    const material = isTls ? tlsMaterial(this.#server) : undefined;
+    const isPossible = !isTls || material !== undefined;
+    const targets = (isWanted && isPossible ? hostsOf(bind) : []).map((host) =>
+      material
+        ? { kind: "tls" as const, host, ...common, ...material }
+        : { kind: "tcp" as const, host, ...common }
+    );
+    const isOpen = this.#sockets.reopen(targets, isRetry) && isPossible;
     this.#retryMs = isOpen ? Infinity : nowMs + RETRY_MS;
     if (isOpen || isRetry) return;
     this.#server.log.cluster.warning(

@@ -1,5 +1,6 @@
 /** Addresses of nodes as a client is to use them. */
 
+import { clientPortOf } from "../../base/address.ts";
 import type { NodeFacts } from "./node_facts.ts";
 
 /** `cluster-preferred-endpoint-type`: how nodes are named to clients. */
@@ -21,9 +22,6 @@ export function hostOf(
   return endpointType === "hostname" ? hostname || "?" : "";
 }
 
-export function portOf(
-  { port, tlsPort }: NodeFacts,
-  { isTls }: Approach,
-): number {
-  return isTls ? tlsPort : port;
+export function portOf(facts: NodeFacts, { isTls }: Approach): number {
+  return clientPortOf(facts, isTls);
 }

@@ -52,6 +52,8 @@ export interface ServerEvents<Call> {
   unpaused: [];
   /** Commands stop before the final save, or continue because that has failed. */
   halted: [isHalted: boolean];
+  /** Clients are let in from now on. */
+  accepting: [];
   /** The server listens on other ports. */
   portsChanged: [];
   /** A user has been added, changed or removed. */

@@ -3,6 +3,7 @@
  * subsystem know of it. Its own commands get its full state with `Services.get`.
  */
 
+import type { Stream } from "../../base/interfaces.ts";
 import type { RdbForm } from "../../base/rdb_form.ts";
 import type { SlotRange } from "../../base/slot_ranges.ts";
 import type { Client } from "../client.ts";
@@ -123,6 +124,19 @@ export interface Sharding<Call> {
   readonly login:
     | { readonly user: string; readonly password: string }
     | undefined;
+  /**
+   * With `cluster-certificates`, connects as a client to the cluster bus port of the node that
+   * has this client port. Undefined without the option, or if no node has it.
+   */
+  connectToNode(
+    address: {
+      readonly host: string;
+      readonly port: number;
+      /** Its cluster bus port, if the caller knows that. */
+      readonly busPort?: number;
+    },
+    timeoutMs: number,
+  ): Promise<Stream> | undefined;
   readonly events: EventsControl<Call>;
   /** Takes a replayed `REPLCONF capa`, which may carry digests of the master's data. */
   readonly replicaCheck: { takeRemark(call: Call): void };

@@ -153,14 +153,17 @@ export class Migrations {
 
   /** A new connection, or an error text if there is none to be had. */
   async #connect(shipment: Shipment): Promise<Target | string> {
-    const { config: { values }, files, log, network } = this.#server;
+    const { cluster, config: { values }, files, log, network } = this.#server;
     const { port, timeoutMs } = shipment;
     const host = toText(shipment.host);
     try {
-      const address = values.tlsCluster
-        ? tlsTarget(files, values, host, port)
-        : { kind: "tcp", host, port } as const;
-      const stream = await network.connect(address, timeoutMs);
+      const stream = await (cluster?.connectToNode({ host, port }, timeoutMs) ??
+        network.connect(
+          values.tlsCluster
+            ? tlsTarget(files, values, host, port)
+            : { kind: "tcp", host, port },
+          timeoutMs,
+        ));
       return {
         name: targetName(shipment),
         client: new RespClient(stream, timeoutMs),

@@ -11,10 +11,10 @@ import type {
   ListenerHooks,
   ListenTarget,
 } from "../../base/interfaces.ts";
+import { assertKeyPair } from "../../base/certificate_chain.ts";
 import { ListenError } from "../../base/listen_error.ts";
 import type { Handshakes } from "../_handshakes.ts";
 import { keepAccepting } from "../_keep_accepting.ts";
-import { assertKeyPair } from "../_key_pair.ts";
 import { noteRuntimeIo, useNodeSockets } from "./_runtime_io.ts";
 import { createTlsServer, materialOf, type TlsTarget } from "../_tls_server.ts";
 import { clientProblem } from "./_certificate_checks.ts";

@@ -3,6 +3,7 @@
  * changes with the role.
  */
 
+import { clientPortOf } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
 import { ConnectError } from "../../base/connect_error.ts";
 import type { Stream } from "../../base/interfaces.ts";
@@ -232,11 +233,13 @@ export class Follower implements Copy {
   }
 
   async #connect(
-    { host, port }: MasterAddress,
+    { host, port, busPort = 0 }: MasterAddress,
     timeoutMs: number,
   ): Promise<Stream> {
-    const { files, network, config: { values } } = this.#server;
+    const { cluster, files, network, config: { values } } = this.#server;
     try {
+      const secure = cluster?.connectToNode({ host, port, busPort }, timeoutMs);
+      if (secure !== undefined) return await secure;
       const target = values.tlsReplication
         ? tlsTarget(files, values, host, port)
         : { kind: "tcp" as const, host, port };
@@ -259,7 +262,7 @@ export class Follower implements Copy {
       password: values.masterauth,
       ...this.#server.cluster?.login,
       port: values.replicaAnnouncePort ||
-        (values.tlsReplication && values.tlsPort) || values.port,
+        clientPortOf(values, values.tlsReplication),
       address: values.replicaAnnounceIp,
       version: VALKEY_VERSION,
       hasChannel: values.dualChannelReplicationEnabled,

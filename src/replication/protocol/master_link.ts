@@ -56,6 +56,8 @@ export interface LinkHistory {
 export interface MasterAddress {
   readonly host: string;
   readonly port: number;
+  /** The master's cluster bus port, in a cluster. */
+  readonly busPort?: number;
 }
 
 /** The data of a replica. */

@@ -108,7 +108,7 @@ export class LocalClient {
       isDelayed: () => this.#isHolding && !this.isStalled(),
       close: () => this.#end(),
     };
-    this.client = server.clients.accept(stream, isOwner);
+    this.client = server.clients.accept(stream, isOwner ? "owner" : undefined);
   }
 
   get isIdle(): boolean {

@@ -217,29 +217,31 @@ export class Registry implements ClientRegistry {
 
   /**
    * Takes a connection that a listener accepted; undefined if it is refused.
-   * `maxclients` does not keep out the server's owner.
+   * `maxclients` does not keep out the server's owner. Nor does it, or protected mode, keep
+   * out a peer with one of the cluster's certificates, which is served as on the direct port.
    */
-  accept(stream: Stream, isOwner = false): Client | undefined {
+  accept(stream: Stream, from?: "owner" | "cluster"): Client | undefined {
     const { access, config: { values }, log, stats } = this.#services;
     stats.connectionsReceived++;
     this.#services.turns.tick();
-    if (this.#refuses(stream, isOwner, false)) return undefined;
+    const isPeer = from === "cluster";
+    if (this.#refuses(stream, from !== undefined, isPeer)) return undefined;
     const connection = new Connection(
       this.#shared,
       this,
       stream,
       this.#nextId++,
     );
-    connection.client.isTls = stream.isTls === true;
+    connection.client.isTls = !isPeer && stream.isTls === true;
     const directPort = directPortOf(
       stream.isTls ? values.tlsPort : values.port,
       values,
     );
-    connection.client.isDirect = directPort !== 0 &&
-      this.#localPortOf(stream) === directPort;
+    connection.client.isDirect = isPeer ||
+      directPort !== 0 && this.#localPortOf(stream) === directPort;
     connection.client.ioThread = stream.ioThread ?? 0;
     access.logOut(connection.client);
-    if (stream.certificate !== undefined) {
+    if (!isPeer && stream.certificate !== undefined) {
       access.logInByCertificate(connection.client, stream.certificate);
     }
     this.#connections.set(connection.client.id, connection);

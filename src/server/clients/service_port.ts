@@ -1,6 +1,6 @@
-/** A port beside that of the clients, on the same addresses and with the same certificates. */
+/** A port beside that of the clients, on the same addresses and by default with the same certificates. */
 
-import type { Stream } from "../../base/interfaces.ts";
+import type { Stream, TlsMaterial } from "../../base/interfaces.ts";
 import type { Option } from "../../config/mod.ts";
 import type { Services } from "../../framework/services.ts";
 import { SocketSet } from "./socket_set.ts";
@@ -14,6 +14,8 @@ export interface ServicePortParts {
   /** 0 closes it. */
   port(): number;
   isTls(): boolean;
+  /** Certificates in place of those for clients. */
+  certificates?(): TlsMaterial | undefined;
   onStream(stream: Stream): void;
 }
 
@@ -43,11 +45,11 @@ export class ServicePort {
    * @param options those that `port` and `isTls` depend on, if they can change
    */
   async open(options: readonly ("tls-cluster" | Option)[]): Promise<boolean> {
-    if (!this.#reopen()) return false;
+    if (!this.reopen()) return false;
     this.#services.config.onChange(
       ["bind", ...options, ...TLS_RELOAD_OPTIONS],
       () =>
-        this.#reopen()
+        this.reopen()
           ? null
           : `Unable to listen on the ${this.#parts.name} port. Check server logs.`,
     );
@@ -55,11 +57,11 @@ export class ServicePort {
     return true;
   }
 
-  #reopen(): boolean {
+  /** False if it cannot listen, and the log says why. */
+  reopen(): boolean {
     const parts = this.#parts;
-    return this.#sockets.listenOn(parts.isTls() ? "tls" : "tcp", [
-      parts.port(),
-    ]);
+    const kind = parts.isTls() ? "tls" : "tcp";
+    return this.#sockets.listenOn(kind, [parts.port()], parts.certificates?.());
   }
 
   /** Resolves when nobody can connect to it any more. */

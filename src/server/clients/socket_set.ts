@@ -5,6 +5,7 @@ import type {
   ListenerHooks,
   ListenTarget,
   Network,
+  TlsMaterial,
 } from "../../base/interfaces.ts";
 import { ListenError } from "../../base/listen_error.ts";
 import { hostOf, hostsOf, tlsMaterial } from "./listen_targets.ts";
@@ -55,7 +56,11 @@ export class SocketSet {
   }
 
   /** `reopen` for these ports on the addresses of `bind`, where 0 is none. `CONFIG SET` waits until they listen. */
-  listenOn(kind: InternetTarget["kind"], ports: readonly number[]): boolean {
+  listenOn(
+    kind: InternetTarget["kind"],
+    ports: readonly number[],
+    certificates?: TlsMaterial,
+  ): boolean {
     const { config } = this.#services;
     const { bind, tcpBacklog: backlog } = config.values;
     const addresses = hostsOf(bind).flatMap((host) =>
@@ -66,7 +71,9 @@ export class SocketSet {
       }))
     );
     const isTls = kind === "tls" && addresses.length > 0;
-    const material = isTls ? tlsMaterial(this.#services) : undefined;
+    const material = isTls
+      ? certificates ?? tlsMaterial(this.#services)
+      : undefined;
     if (isTls && material === undefined) return false;
     const wanted = addresses.map((address): InternetTarget =>
       material

@@ -59,7 +59,7 @@ export function tlsTarget(
   values: Config["values"],
   host: string,
   port: number,
-): ConnectTarget {
+): ConnectTarget & { readonly kind: "tls" } {
   const { tlsClientCertFile, tlsClientKeyFile, tlsCertFile, tlsKeyFile } =
     values;
   const [certificate, key] = tlsClientCertFile

@@ -1,6 +1,7 @@
 /**
  * The cluster's port: the sockets on which other nodes are heard, and the way to
- * theirs. Over TLS with `tls-cluster`, by the certificates that clients see, too.
+ * theirs. With `cluster-certificates` it carries all that passes between nodes, over mutual
+ * TLS. Otherwise it carries only the bus, with `tls-cluster` under the clients' certificates.
  */
 
 import { busPortOf } from "../../../base/address.ts";
@@ -12,12 +13,13 @@ import { ServicePort } from "../../../server/clients/service_port.ts";
 import { TlsFileError, tlsTarget } from "../../../server/clients/tls_files.ts";
 import type { Services } from "../../../framework/services.ts";
 import { optionsOf } from "../../options.ts";
-
-/** Address of a node's cluster port. */
-export interface NodeAddress {
-  readonly host: string;
-  readonly port: number;
-}
+import {
+  type NodeAddress,
+  type NodeCertificates,
+  SecureConnections,
+} from "../secure_connections.ts";
+import { readNodeCertificates } from "./node_certificates.ts";
+import type { PortClients } from "./port_clients.ts";
 
 /** Facts that the links begin with. */
 export interface ClusterPortSettings extends
@@ -35,13 +37,21 @@ export class ClusterPort {
   readonly links: Links;
   /** Number of the port, which stays if the one for clients is changed. */
   readonly port: number;
+  /** Set by `open`, with `cluster-certificates`. */
+  secure: SecureConnections | undefined = undefined;
   readonly #server: Services;
+  readonly #clients: Pick<PortClients, "add" | "review">;
   readonly #listener: ServicePort;
   /** Refused certificates of other nodes that the log has named. */
   readonly #reported = new Set<string>();
 
-  constructor(server: Services, settings: ClusterPortSettings) {
+  constructor(
+    server: Services,
+    settings: ClusterPortSettings,
+    clients: Pick<PortClients, "add" | "review">,
+  ) {
     this.#server = server;
+    this.#clients = clients;
     this.port = busPortOf(optionsOf(server));
     this.links = new Links({
       ...settings,
@@ -61,9 +71,56 @@ export class ClusterPort {
       name: "cluster bus",
       port: () => this.port,
       log: server.log.cluster,
-      isTls: () => server.config.values.tlsCluster,
-      onStream: (stream) => this.links.admit(stream),
+      isTls: () => this.secure !== undefined || server.config.values.tlsCluster,
+      certificates: () => {
+        if (this.secure === undefined) return undefined;
+        const { authorities, own } = this.secure.certificates;
+        return { ...own, authorities, clientCertificates: "yes" };
+      },
+      onStream: (stream) => this.#admit(stream),
     });
+  }
+
+  #admit(stream: Stream): void {
+    if (this.secure === undefined) return this.links.admit(stream);
+    this.secure.admit(stream, {
+      bus: (one) => this.links.admit(one),
+      client: (one) => this.#clients.add(one),
+    });
+  }
+
+  /** Reads the files of `cluster-certificates`; returns why the former ones stay, if they do. */
+  #loadCertificates(isStart: boolean): string | null {
+    const { clock, config, files } = this.#server;
+    const folder = config.values.clusterCertificates;
+    if (!isStart && !folder !== !this.secure) {
+      return "it can be turned on or off only by a restart";
+    }
+    if (!folder) return null;
+    let certificates: NodeCertificates;
+    try {
+      certificates = readNodeCertificates(files, folder, clock.nowMs());
+    } catch (error) {
+      if (!(error instanceof TlsFileError)) throw error;
+      return error.message;
+    }
+    if (this.secure === undefined) {
+      this.secure = new SecureConnections(this.#server, certificates);
+      return null;
+    }
+    const { secure } = this;
+    const former = secure.certificates;
+    secure.certificates = certificates;
+    if (!this.#listener.reopen()) {
+      secure.certificates = former;
+      this.#listener.reopen();
+      return "the TLS library refuses the files. Check server logs.";
+    }
+    config.settle(secure.review());
+    this.#server.afterWaitingEvents(() =>
+      this.#clients.review((chain) => secure.isTrusted(chain))
+    );
+    return null;
   }
 
   /** Links are retried every second, so each problem is logged once. */
@@ -75,8 +132,8 @@ export class ClusterPort {
     );
   }
 
-  /** How to connect to a node's cluster port. Throws `TlsFileError`. */
-  targetOf({ host, port }: NodeAddress): ConnectTarget {
+  /** How to connect to a node's cluster port without `cluster-certificates`. Throws `TlsFileError`. */
+  targetOf({ host, port }: NodeAddress): ConnectTarget & NodeAddress {
     const { config: { values }, files } = this.#server;
     return values.tlsCluster
       ? tlsTarget(files, values, host, port)
@@ -86,8 +143,9 @@ export class ClusterPort {
   /** Connects to a node's cluster port. Rejects with `ConnectError`. */
   connect(address: NodeAddress, timeoutMs: number): Promise<Stream> {
     try {
-      const target = this.targetOf(address);
-      return this.#server.network.connect(target, timeoutMs).catch((error) => {
+      const connecting = this.secure?.connect(address, "bus", timeoutMs) ??
+        this.#server.network.connect(this.targetOf(address), timeoutMs);
+      return connecting.catch((error) => {
         const { host, port } = address;
         this.#reportCertificate(`${host}:${port}: ${error.message}`);
         throw error;
@@ -100,9 +158,17 @@ export class ClusterPort {
 
   /** Listens; false if that cannot be, and the log says why. */
   async open(): Promise<boolean> {
-    if (await this.#listener.open(["tls-cluster"])) return true;
-    this.#server.log.cluster.warning(
-      `Failed listening on port ${this.port} (cluster), aborting.`,
+    const { config, log } = this.#server;
+    const problem = this.#loadCertificates(true);
+    config.onChange(
+      "cluster-certificates",
+      () => this.#loadCertificates(false),
+    );
+    if (!problem && await this.#listener.open(["tls-cluster"])) return true;
+    log.cluster.warning(
+      problem
+        ? `Cannot use cluster-certificates: ${problem}`
+        : `Failed listening on port ${this.port} (cluster), aborting.`,
     );
     await this.close();
     return false;
@@ -111,6 +177,7 @@ export class ClusterPort {
   /** Resolves when nobody can connect to it any more. */
   async close(): Promise<void> {
     this.links.close();
+    this.secure?.close();
     await this.#listener.close();
   }
 }

@@ -13,11 +13,8 @@ import {
   TlsFileError,
 } from "../../../server/clients/tls_files.ts";
 import { busyLimitMs } from "./busy_nodes.ts";
-import type {
-  ClusterPort,
-  ClusterPortSettings,
-  NodeAddress,
-} from "./cluster_port.ts";
+import type { ClusterPort, ClusterPortSettings } from "./cluster_port.ts";
+import type { NodeAddress } from "../secure_connections.ts";
 import type { Server } from "../../../server/server.ts";
 import { CLUSTER_OPTIONS, optionsOf } from "../../options.ts";
 
@@ -27,6 +24,7 @@ export type StartHeartbeatThread = (plan: HeartbeatPlan) => Promise<WorkerLine>;
 /** Options that the plan follows from. */
 const FOLLOWED_OPTIONS = [
   "cluster-busy-timeout",
+  "cluster-certificates",
   "cluster-failover-timeout",
   "cluster-node-timeout",
   "cluster-secret",
@@ -170,13 +168,16 @@ export class HeartbeatThread {
       values.clusterFailoverTimeout / INTERVALS,
       INTERVAL_MS_MAX,
     );
+    const { secure } = this.#port;
     try {
       return {
         self: { ...this.#settings.self },
         secret: this.#settings.secret(),
-        targets: new Map(
-          peers.map(([node, at]) => [node, this.#port.targetOf(at)]),
-        ),
+        certificates: secure?.certificates,
+        targets: new Map(peers.map(([node, at]) => [
+          node,
+          secure ? { kind: "tcp", ...at } : this.#port.targetOf(at),
+        ])),
         progress: (this.#progress ??= new ProgressCounter()).memory,
         beatMs: BEAT_INTERVALS * intervalMs,
         intervalMs,

@@ -16,7 +16,7 @@ import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { defer } from "../../../base/defer.ts";
 import { Queue } from "../../../base/queue.ts";
 import { noteRuntimeIo } from "../_runtime_io.ts";
-import { namesOf } from "../../_socket_stream.ts";
+import { chainOf, namesOf } from "../../_socket_stream.ts";
 import type { Ends } from "../_conn_stream.ts";
 import { decryptInto, symbolOf } from "../_tls_stream.ts";
 import type { Done } from "./outgoing.ts";
@@ -140,7 +140,15 @@ export class TlsStream implements Stream {
     return this;
   }
 
+  get peerChain(): readonly Uint8Array[] {
+    return chainOf(this.#secured!.socket.getPeerCertificate(true));
+  }
+
   // --------------------------------------------------------------- reading
+
+  unread(bytes: Uint8Array): void {
+    this.#received.unshift(bytes);
+  }
 
   receive(reader: ByteReader): void {
     this.#reader = reader;

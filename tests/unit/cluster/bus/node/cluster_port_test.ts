@@ -56,7 +56,7 @@ function makeNode(
       port: ports[NODES.indexOf(node)],
     }),
     timeoutMs: () => 2000,
-  });
+  }, { add: (stream) => stream.close(), review: () => {} });
   return { port, config };
 }
 
