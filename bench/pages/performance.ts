@@ -115,8 +115,9 @@ const BLOCKS: readonly Block[] = [
     suite: "replicas",
     workloads: ["idle", "get-set-1000", "bullmq", "one-client", "saturated"]
       .flatMap((name) => [`${name}-file`, `${name}-etcd`])
-      .concat("sidekiq-file", "php-file"),
-    atBothDepths: ["saturated-file", "saturated-etcd"],
+      .concat("sidekiq-file", "php-file")
+      .concat("idle-tls", "one-client-tls", "saturated-tls"),
+    atBothDepths: ["saturated-file", "saturated-etcd", "saturated-tls"],
     figures: ["corePercent", "cpuUs", "p50Ms"],
   },
   {

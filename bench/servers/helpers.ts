@@ -9,13 +9,18 @@ async function isListening(server: Server): Promise<boolean> {
   return true;
 }
 
-/** Starts an etcd cluster of one member. */
-export function startEtcd(): Promise<ServerProcess> {
+/** Starts an etcd cluster of one member. With a folder as for `cluster-certificates`, clients need mutual TLS. */
+export function startEtcd(certificates?: string): Promise<ServerProcess> {
   const argsFor = (port: number, directory: string): string[] => {
-    const [client, peer] = [port, findFreePort()].map((each) =>
-      `http://127.0.0.1:${each}`
-    );
+    const client = `${certificates ? "https" : "http"}://127.0.0.1:${port}`;
+    const peer = `http://127.0.0.1:${findFreePort()}`;
     return [
+      ...certificates === undefined ? [] : [
+        ...["--cert-file", `${certificates}/own.crt`],
+        ...["--key-file", `${certificates}/own.key`],
+        ...["--trusted-ca-file", `${certificates}/authorities.crt`],
+        "--client-cert-auth",
+      ],
       ...["--data-dir", `${directory}/data`, "--logger", "zap"],
       ...["--log-outputs", `${directory}/server.log`],
       ...["--listen-client-urls", client, "--advertise-client-urls", client],

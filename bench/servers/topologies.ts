@@ -1,9 +1,10 @@
 /** Clusters, shards and replicas. The stack that a function is given stops its servers. */
 
+import { credentialsOf } from "../../src/tools/machine/credentials.ts";
 import { SLOT_COUNT, slotOfKey } from "../../tests/_support/slots.ts";
 import type { Variable } from "../load/traffic.ts";
 import { until } from "./client.ts";
-import { ServerProcess, temporaryDirectory } from "./process.ts";
+import { findFreePort, ServerProcess, temporaryDirectory } from "./process.ts";
 import type { Program } from "./programs.ts";
 import type { Server } from "./server.ts";
 
@@ -122,22 +123,50 @@ export async function formShard(
 export async function replicate(
   master: Server,
   replica: Server,
+  port: number = master.port,
 ): Promise<void> {
   await master.call("CONFIG", "SET", "repl-diskless-sync-delay", 0);
-  await replica.call("REPLICAOF", "127.0.0.1", master.port);
+  await replica.call("REPLICAOF", "127.0.0.1", port);
   const isUp = async (): Promise<boolean> =>
     (await replica.call("INFO", "replication")).includes("link_status:up");
   await until(isUp, "the replica did not synchronize", SYNC_SECONDS_MAX);
 }
 
-/** Starts a master, and then its asynchronous replicas. */
+/** Writes a folder for `cluster-certificates` as `aikv-cluster serve` does, and returns its path. */
+export async function writeCertificates(
+  stack: AsyncDisposableStack,
+): Promise<string> {
+  const folder = await temporaryDirectory(stack);
+  const { authorities, own } = credentialsOf(
+    [crypto.randomUUID()],
+    "127.0.0.1",
+  );
+  await Deno.writeTextFile(`${folder}/authorities.crt`, authorities.join(""));
+  await Deno.writeTextFile(`${folder}/own.crt`, own.certificate);
+  await Deno.writeTextFile(`${folder}/own.key`, own.key);
+  return folder;
+}
+
+/** Starts a master, and then its asynchronous replicas. With `certificates`, they use `tls-replication`. */
 export async function formReplicated(
   stack: AsyncDisposableStack,
   program: Program,
   replicaCount: number = 1,
   options: readonly string[] = [],
+  certificates?: string,
 ): Promise<ServerProcess[]> {
-  const servers = await startServers(stack, program, 1 + replicaCount, options);
-  for (const replica of servers.slice(1)) await replicate(servers[0], replica);
+  const servers = await startServers(stack, program, 1 + replicaCount, [
+    ...options,
+    ...certificates === undefined ? [] : [
+      ...["--tls-replication", "yes"],
+      ...["--tls-cert-file", `${certificates}/own.crt`],
+      ...["--tls-key-file", `${certificates}/own.key`],
+      ...["--tls-ca-cert-file", `${certificates}/authorities.crt`],
+    ],
+  ]);
+  const [master, ...replicas] = servers;
+  const port = certificates ? findFreePort() : master.port;
+  if (certificates) await master.call("CONFIG", "SET", "tls-port", port);
+  for (const replica of replicas) await replicate(master, replica, port);
   return servers;
 }

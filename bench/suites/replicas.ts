@@ -14,12 +14,14 @@ import {
   formShard,
   FORWARDS,
   LOGGED,
+  writeCertificates,
 } from "../servers/topologies.ts";
 import { LIBRARY_WORKLOADS } from "./libraries.ts";
 import { GET, idleWorkload, requestsWorkload, SET } from "./rates.ts";
 
 const REPLICAS = 2;
-const STORES = ["file", "etcd"] as const;
+/** `tls` is what `aikv-cluster serve` sets up: etcd, and mutual TLS on all links between servers. */
+const STORES = ["file", "etcd", "tls"] as const;
 type Store = typeof STORES[number];
 
 async function startAiKv(
@@ -28,11 +30,17 @@ async function startAiKv(
   store: Store,
 ): Promise<Deployment> {
   const { title, isPeer } = program;
-  const etcd = store === "etcd" ? stack.use(await startEtcd()) : undefined;
+  const tls = store === "tls" ? await writeCertificates(stack) : undefined;
+  const etcd = store === "file" ? undefined : stack.use(await startEtcd(tls));
+  const place = `127.0.0.1:${etcd?.port}/bench`;
+  const url = tls === undefined
+    ? `etcd://${place}`
+    : `etcds://${place}?cacert=${tls}/authorities.crt&cert=${tls}/own.crt&key=${tls}/own.key`;
   const servers = await formShard(stack, program, REPLICAS, [
     ...FORWARDS,
     ...["--cluster-secret", crypto.randomUUID()],
-    ...etcd ? ["--cluster-store", `etcd://127.0.0.1:${etcd.port}/bench`] : [],
+    ...etcd ? ["--cluster-store", url] : [],
+    ...tls ? ["--cluster-certificates", tls] : [],
   ]);
   if (etcd === undefined) return { title, isPeer, servers };
   let [startUs, startMs] = [0, 0];
@@ -55,8 +63,10 @@ async function startAiKv(
 async function startRedis(
   program: Program,
   stack: AsyncDisposableStack,
+  store: Store,
 ): Promise<Deployment> {
-  const servers = await formReplicated(stack, program, REPLICAS, LOGGED);
+  const tls = store === "tls" ? await writeCertificates(stack) : undefined;
+  const servers = await formReplicated(stack, program, REPLICAS, LOGGED, tls);
   return {
     title: program.title,
     isPeer: true,
@@ -83,7 +93,7 @@ function lineupOf(store: Store, adapt?: Deployment["adapt"]): Lineup {
       if (program.kind === "aikv") {
         sides.push(await startAiKv(program, stack, store));
       } else if (program.kind === "redis") {
-        sides.push({ ...await startRedis(program, stack), adapt });
+        sides.push({ ...await startRedis(program, stack, store), adapt });
       }
     }
     return sides;
@@ -100,7 +110,7 @@ function withStore<T extends { name: string; label: string }>(
     ...workload,
     name: `${name}-${store}`,
     aliases: [name, store],
-    label: `${label}, ${store} store`,
+    label: `${label}, ${store === "tls" ? "TLS links, etcd" : store} store`,
   };
 }
 

@@ -2,7 +2,12 @@
 
 import type { Socket } from "node:net";
 import process from "node:process";
-import type { ConnectionOptions, DetailedPeerCertificate } from "node:tls";
+import type { Duplex } from "node:stream";
+import type {
+  ConnectionOptions,
+  DetailedPeerCertificate,
+  TLSSocket,
+} from "node:tls";
 import { ConnectError } from "../base/connect_error.ts";
 import type { ConnectTarget, Stream, TlsTrust } from "../base/interfaces.ts";
 import { SocketStream } from "./_socket_stream.ts";
@@ -33,19 +38,21 @@ export type ChainCheck = (
 /** The parts of TLS that differ between runtimes. */
 export interface TlsRuntime {
   readonly checkChain?: ChainCheck;
-  streamOf?(socket: Socket): SocketStream;
+  /** A connection that has been made already. */
+  readonly transport?: Duplex;
+  streamOf?(socket: TLSSocket): Stream & Pick<SocketStream, "silenceError">;
 }
 
 /** As `Network.connect`. */
 export function connectSocket(
   target: ConnectTarget,
   timeoutMs: number,
-  { checkChain, streamOf }: TlsRuntime = {},
+  runtime: TlsRuntime = {},
 ): Promise<Stream> {
   return new Promise((resolve, reject) => {
     let socket: Socket;
     try {
-      socket = open(target, checkChain);
+      socket = open(target, runtime);
     } catch (error) {
       // An invalid certificate, key or port.
       return reject(toConnectError(error as Error));
@@ -64,7 +71,8 @@ export function connectSocket(
       socket.off("error", fail);
       socket.setNoDelay(true);
       const path = target.kind === "unix" ? target.path : "";
-      const stream = streamOf?.(socket) ?? new SocketStream(socket, path);
+      const stream = runtime.streamOf?.(socket as TLSSocket) ??
+        new SocketStream(socket, path);
       if (target.kind === "tls") {
         // With TLS 1.3 a client learns only now that its certificate was refused.
         stream.silenceError = new ConnectError(
@@ -76,7 +84,10 @@ export function connectSocket(
   });
 }
 
-function open(target: ConnectTarget, checkChain?: ChainCheck): Socket {
+function open(
+  target: ConnectTarget,
+  { checkChain, transport }: TlsRuntime,
+): Socket {
   const options = { allowHalfOpen: true };
   if (target.kind === "unix") {
     return net().connect({ ...options, path: target.path });
@@ -87,6 +98,7 @@ function open(target: ConnectTarget, checkChain?: ChainCheck): Socket {
     ...options,
     host,
     port,
+    ...transport && { socket: transport },
     ...!net().isIP(host) && { servername: host },
     ...trustOptions(target, checkChain),
   });

@@ -230,6 +230,9 @@ export class RenewableStream implements Stream {
       if (this.#writeCount > 0) {
         await new Promise<void>((resolve) => this.#onIdle = resolve);
       }
+      await new Promise<void>((resolve) => {
+        if (!this.#output.mustDrain?.(resolve)) resolve();
+      });
       const bytes = new Uint8Array(COUNT_BYTES);
       new DataView(bytes.buffer).setFloat64(0, this.#sentBytes);
       this.#output = next;

@@ -22,6 +22,7 @@ import { addressOf } from "./_listen_address.ts";
 import { assertUsable, TlsListener } from "./_tls_listener.ts";
 import { tlsStreamOf } from "./_tls_stream.ts";
 import type { Reactor } from "./reactor/mod.ts";
+import { TlsStream } from "./reactor/tls_stream.ts";
 
 export type { Listener, ListenTarget, Stream } from "../../base/interfaces.ts";
 
@@ -177,8 +178,26 @@ function toListenError(error: unknown): ListenError {
   );
 }
 
+/** Makes no TLS handshake. Rejects with `ConnectError`. */
+async function connectWithin(
+  target: ConnectTarget,
+  timeoutMs: number,
+): Promise<Deno.Conn> {
+  const attempt = new AbortController();
+  const connecting = connect(target, attempt.signal);
+  const conn = await within(connecting, timeoutMs, undefined).catch((error) => {
+    const isRefused = error instanceof Deno.errors.ConnectionRefused;
+    throw new ConnectError(reasonOf(error), isRefused);
+  });
+  if (conn !== undefined) return conn;
+  // A connection that comes too late is nobody's.
+  connecting.then((conn) => conn.close(), () => {});
+  attempt.abort();
+  throw new ConnectError("Connection timed out");
+}
+
 async function connect(
-  target: Exclude<ConnectTarget, { kind: "tls" }>,
+  target: ConnectTarget,
   signal: AbortSignal,
 ): Promise<Deno.Conn> {
   if (target.kind === "unix") {
@@ -203,7 +222,7 @@ export class DenoNetwork implements MachineNetwork {
   readonly #handshakes = new Handshakes();
   readonly #reactor: Reactor | undefined;
 
-  /** Connections are served by `reactor`, if there is one, except outgoing ones with TLS. */
+  /** Connections are served by `reactor`, if there is one. */
   constructor(reactor?: Reactor) {
     this.#reactor = reactor;
   }
@@ -235,33 +254,33 @@ export class DenoNetwork implements MachineNetwork {
   }
 
   async connect(target: ConnectTarget, timeoutMs: number): Promise<Stream> {
-    if (target.kind === "tls") {
-      useNodeSockets();
-      // `Deno.connectTls` always trusts the public roots, and cannot abort a handshake.
-      return await connectSocket(target, timeoutMs, {
-        checkChain: chainProblem,
-        streamOf: tlsStreamOf,
-      });
-    }
-    const attempt = new AbortController();
-    const connecting = connect(target, attempt.signal);
-    try {
-      const conn = await within(connecting, timeoutMs, undefined);
-      if (conn === undefined) {
-        // A connection that comes too late is nobody's.
-        connecting.then((conn) => conn.close(), () => {});
-        attempt.abort();
-        throw new ConnectError("Connection timed out");
-      }
-      // An outgoing Unix connection has no address to be found by.
-      if (target.kind === "unix") return runtimeStreamOf(conn, target.path);
-      return this.#reactor?.adopt(conn) ?? runtimeStreamOf(conn, "");
-    } catch (error) {
-      throw error instanceof ConnectError ? error : new ConnectError(
-        reasonOf(error),
-        error instanceof Deno.errors.ConnectionRefused,
-      );
-    }
+    if (target.kind === "tls") return await this.#connectTls(target, timeoutMs);
+    const conn = await connectWithin(target, timeoutMs);
+    // An outgoing Unix connection has no address to be found by.
+    if (target.kind === "unix") return runtimeStreamOf(conn, target.path);
+    return this.#reactor?.adopt(conn) ?? runtimeStreamOf(conn, "");
+  }
+
+  /** `Deno.connectTls` always trusts the public roots, and cannot abort a handshake. */
+  async #connectTls(
+    target: ConnectTarget & { readonly kind: "tls" },
+    timeoutMs: number,
+  ): Promise<Stream> {
+    const endMs = performance.now() + timeoutMs;
+    const conn = this.#reactor && await connectWithin(target, timeoutMs);
+    const raw = conn && this.#reactor!.adopt(conn);
+    if (raw === undefined) conn?.close();
+    const stream = raw && new TlsStream(raw, conn!);
+    useNodeSockets();
+    return await connectSocket(target, Math.max(0, endMs - performance.now()), {
+      checkChain: chainProblem,
+      ...stream && { transport: stream.transport },
+      streamOf: (socket) => stream?.secure(socket) ?? tlsStreamOf(socket),
+    }).catch((error) => {
+      // The alert of a failed handshake is yet to be written.
+      stream?.transport.destroy();
+      throw error;
+    });
   }
 
   #open(target: ListenTarget, hooks: ListenerHooks): Listener {

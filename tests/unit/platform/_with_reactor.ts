@@ -137,6 +137,30 @@ test("a request over TLS does not make the reactor poll", () =>
     assert.deepEqual([await reading, await writing], ["request", 100_000]);
   }));
 
+test("the reactor serves outgoing TLS, and keeps what a full socket has not taken", async () => {
+  const authority = await CertificateAuthority.create("authority");
+  const own = await authority.issue("localhost");
+  const { port, streams, close } = await listen({ network }, own, "no", []);
+  const authorities = [authority.certificate];
+  const target = { kind: "tls", host: "127.0.0.1", port, authorities };
+  const near = await network.connect(target, 60_000);
+  while (streams.length === 0) await sleep(5);
+  const bytes = Uint8Array.from({ length: 251 * 100 }, (_, at) => at % 251);
+  let sent = 0;
+  takeRuntimeIo();
+  while (near.tryWrite(bytes, bytes.length) > 0) sent += bytes.length;
+  assert.ok(!takeRuntimeIo());
+  const drained = new Promise((resolve) => assert.ok(near.mustDrain(resolve)));
+  for (let received = 0; received < sent;) {
+    const count = await streams[0].read(bytes);
+    assert.ok(count > 0);
+    assert.ok(bytes.subarray(0, count).every((b) => b === received++ % 251));
+  }
+  await drained;
+  near.close();
+  await close();
+});
+
 test("a TLS connection ends with what was being sent, and the closing message", () =>
   withTls(async ({ client, served }) => {
     let received = 0;

@@ -1,5 +1,5 @@
 /**
- * The reactor: one loop that waits for all plain sockets of a thread, and accepts, reads
+ * The reactor: one loop that waits for all sockets of a thread, and accepts, reads
  * and writes through libc (docs/internals/decisions/0012-networking.md).
  *
  * A _round_ is one wait and the events that it reports. A _slice_ is the rounds between
@@ -12,7 +12,6 @@
 
 import { defer, deferTo } from "../../../base/defer.ts";
 import { setImmediate } from "node:timers";
-import type { Stream } from "../../../base/interfaces.ts";
 import type { SetTimer } from "../../../base/platform.ts";
 import { type EndNames, namesOf } from "../_conn_stream.ts";
 import { runtimeCore } from "../_runtime_core.ts";
@@ -141,7 +140,7 @@ export class Reactor implements StreamHost, AcceptorHost {
   }
 
   /** Takes over an outgoing TCP connection that has not been used; undefined if it cannot. */
-  adopt(conn: Deno.Conn): Stream | undefined {
+  adopt(conn: Deno.Conn): ReactorStream | undefined {
     const socket = this.#descriptors.take(conn.localAddr, conn.remoteAddr);
     if (socket === undefined) return undefined;
     this.calls.shareLocalPort(socket);

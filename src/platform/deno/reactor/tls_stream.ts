@@ -1,5 +1,5 @@
 /**
- * An accepted TLS connection whose socket the reactor reads and writes.
+ * A TLS connection whose socket the reactor reads and writes.
  *
  * The handshake, and so every check of a certificate, is that of `node:tls` over a `Duplex`.
  * Afterwards, records go straight through the runtime's TLS engine, whose calls are
@@ -14,6 +14,7 @@ import type { TLSSocket } from "node:tls";
 import type { CertificateNames } from "../../../base/certificate_names.ts";
 import type { ByteReader, Stream } from "../../../base/interfaces.ts";
 import { defer } from "../../../base/defer.ts";
+import { READ_BYTES_MAX } from "../../../base/limits.ts";
 import { Queue } from "../../../base/queue.ts";
 import { noteRuntimeIo } from "../_runtime_io.ts";
 import { chainOf, namesOf } from "../../_socket_stream.ts";
@@ -52,6 +53,9 @@ function handleOf(socket: TLSSocket): Handle | undefined {
   return key && Reflect.get(socket, key);
 }
 
+/** What one read decrypts is gathered here for its reader, which saves an allocation. */
+const plain = new Uint8Array(2 * READ_BYTES_MAX);
+
 /** By their transports. */
 const streams = new WeakMap<Duplex, TlsStream>();
 
@@ -64,7 +68,9 @@ export class TlsStream implements Stream {
   readonly isLoopback: boolean;
   readonly isTls = true;
   certificate: CertificateNames | undefined = undefined;
-  /** The connection, for a server of `node:tls`. */
+  /** The error of a `read` if the peer closes the connection without having sent anything. */
+  silenceError: Error | undefined = undefined;
+  /** The connection, for `node:tls`. */
   readonly transport: Duplex;
   /** The ends as a socket of `node:net` tells them, which one over a `Duplex` cannot. */
   readonly ends: PropertyDescriptorMap;
@@ -75,12 +81,14 @@ export class TlsStream implements Stream {
   readonly #received: Uint8Array[] = [];
   #reader: ByteReader | undefined = undefined;
   #isReceiving = false;
-  #isDecrypting = false;
+  /** The bytes in `plain`, while this stream decrypts. */
+  #plainBytes: number | undefined = undefined;
   /** Records that are not being sent yet, and the rest of those that are. */
   readonly #unsent = new Queue<Uint8Array>();
   #sending: Uint8Array | undefined = undefined;
   #onSent: Done | undefined = undefined;
   #sentCount = 0;
+  #onDrained: (() => void) | undefined = undefined;
   #isAtEnd = false;
   #isClosed = false;
 
@@ -130,11 +138,7 @@ export class TlsStream implements Stream {
     const handle = handleOf(socket)!;
     this.#secured = { socket, handle, engine: Object.getPrototypeOf(handle) };
     this.certificate = namesOf(socket);
-    decryptInto(socket, (buffer, length) => {
-      this.#received.push(buffer.slice(0, length));
-      // Requests that came with the end of the handshake.
-      if (!this.#isDecrypting) defer(this.#deliver);
-    });
+    decryptInto(socket, this.#takePlain);
     const end = (): void => this.#end();
     socket.on("end", end).on("close", end).on("error", end).resume();
     return this;
@@ -160,12 +164,18 @@ export class TlsStream implements Stream {
     if (this.#isClosed) return Promise.reject(new Error("Connection closed"));
     if (bytes.length === 0) return Promise.resolve(0);
     this.#raw.isLink = true;
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
       this.receive({
         take: (source, _start, count) => {
+          if (count === 0 && this.silenceError) {
+            return reject(this.silenceError);
+          }
           const length = Math.min(count, bytes.length);
           bytes.set(source.subarray(0, length));
-          if (length < count) this.#received.unshift(source.subarray(length));
+          if (length < count) {
+            const isShared = source === plain;
+            this.unread(source[isShared ? "slice" : "subarray"](length, count));
+          }
           resolve(length);
         },
       });
@@ -189,15 +199,36 @@ export class TlsStream implements Stream {
       if (secured === undefined || this.transport.readableLength > 0) {
         noteRuntimeIo();
         this.transport.push(Buffer.from(records));
-      } else {
-        this.#isDecrypting = true;
-        secured.engine.readBuffer.call(secured.handle, records);
-        this.#isDecrypting = false;
-        // A record without data may need an answer, such as an alert.
-        if (this.#received.length === 0) this.#sendPending();
+        return this.#deliver(isAlone);
       }
-      this.#deliver(isAlone);
+      const reader = this.#received.length === 0 ? this.#reader : undefined;
+      this.#plainBytes = reader && 0;
+      secured.engine.readBuffer.call(secured.handle, records);
+      const length = this.#plainBytes;
+      this.#plainBytes = undefined;
+      if (!length) {
+        // A record without data may need an answer, such as an alert.
+        this.#sendPending();
+        return this.#deliver(isAlone);
+      }
+      this.#reader = undefined;
+      return reader!.take(plain, 0, length, isAlone);
     },
+  };
+
+  readonly #takePlain = (buffer: Uint8Array, length: number): void => {
+    const start = this.#plainBytes;
+    this.silenceError = undefined;
+    if (start !== undefined && start + length <= plain.length) {
+      plain.set(buffer.subarray(0, length), start);
+      this.#plainBytes = start + length;
+      return;
+    }
+    // Such as requests that came with the end of the handshake.
+    if (start) this.#received.push(plain.slice(0, start));
+    this.#plainBytes = undefined;
+    this.#received.push(buffer.slice(0, length));
+    defer(this.#deliver);
   };
 
   readonly #deliver = (isAlone?: boolean): void => {
@@ -233,6 +264,26 @@ export class TlsStream implements Stream {
     }
     this.#onSent = done;
     this.#sentCount = end - start;
+  }
+
+  /** Bytes that have been encrypted cannot be taken back, so the rest of a record waits here. */
+  tryWrite(bytes: Uint8Array, count: number): number {
+    if (this.#sending !== undefined || count === 0) return 0;
+    const length = Math.min(count, ENCRYPTED_BYTES_MAX);
+    const records = this.#encrypt(bytes.subarray(0, length));
+    if (records === undefined) {
+      this.close();
+      return 0;
+    }
+    const sent = this.#raw.tryWrite(records, records.length);
+    if (sent < records.length) this.#sendRecords(records.subarray(sent));
+    return length;
+  }
+
+  mustDrain(done: () => void): boolean {
+    if (this.#sending === undefined) return false;
+    this.#onDrained = done;
+    return true;
   }
 
   async write(bytes: Uint8Array): Promise<number> {
@@ -275,8 +326,10 @@ export class TlsStream implements Stream {
       return this.#sendRecords(this.#unsent.shift());
     }
     const done = this.#onSent;
-    this.#onSent = undefined;
+    const onDrained = this.#onDrained;
+    this.#onSent = this.#onDrained = undefined;
     done?.(this.#sentCount);
+    onDrained?.();
   };
 
   close(): void {
