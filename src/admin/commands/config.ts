@@ -96,8 +96,10 @@ function configGetHandler(call: Call): void {
   const pairs = call.services.config.get(patterns);
   call.reply.map(pairs.length);
   for (const [name, value] of pairs) {
+    const isHidden = lowerCase(name) === "cluster-enabled" &&
+      call.services.cluster?.standaloneLookOf(call.client) !== undefined;
     call.reply.text(name);
-    call.reply.text(value);
+    call.reply.text(isHidden ? "no" : value);
   }
 }
 

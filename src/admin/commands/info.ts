@@ -2,7 +2,11 @@
 
 import { lowerCase } from "../../base/byte_string.ts";
 import type { Call } from "../../framework/call.ts";
-import type { Services, WholeKeyspace } from "../../framework/services.ts";
+import type {
+  Services,
+  StandaloneLook,
+  WholeKeyspace,
+} from "../../framework/services.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
 import {
   type InfoOutput,
@@ -129,23 +133,38 @@ export class InfoSections {
    * @param whole the figures of all shards, for a client of a forwarding port
    */
   render(
-    { services, db }: Call,
+    { services, db, client }: Call,
     sections: readonly InfoSection[],
     whole: WholeKeyspace | undefined,
   ): Uint8Array {
     services.figures.settle();
     const out = this.#reply;
     out.clear();
+    const look = services.cluster?.standaloneLookOf(client);
+    const shown = look ? asStandalone(out, look) : out;
     let lastTitle = "";
     for (const section of sections) {
       const { title } = section;
       if (title !== lastTitle) out.heading(lastTitle = title);
       if (whole && title === "Keyspace") writeLines(out, whole.lines);
-      else section.write(out, services, db);
+      else section.write(shown, services, db);
       if (whole && title === "Cluster") writeLines(out, [whole.ownField]);
     }
     return out.bytes;
   }
+}
+
+/** Replaces the fields from which a client would conclude that this is a cluster. */
+function asStandalone(out: InfoOutput, { master }: StandaloneLook): InfoOutput {
+  const replaced = new Map<string, string | number>([
+    ["redis_mode", "standalone"],
+    ["cluster_enabled", 0],
+    ["master_host", master.host],
+    ["master_port", master.port],
+  ]);
+  return {
+    field: (name, value) => out.field(name, replaced.get(name) ?? value),
+  };
 }
 
 function writeKeyspace(out: InfoOutput, services: Services): void {

@@ -8,6 +8,8 @@ import type { ClusterNode } from "../node/cluster_node.ts";
 import type { ChangeSpec } from "../node/queued_requests.ts";
 import { Cluster } from "../node/cluster.ts";
 
+export const NO_CLUSTER = "ERR This instance has cluster support disabled";
+
 /** A handler that a server outside a cluster answers with an error. It may throw `ClientError`. */
 export function inCluster(
   handle: (call: Call, cluster: ClusterNode) => void,
@@ -15,7 +17,7 @@ export function inCluster(
   return withClientErrors((call: Call) => {
     const cluster = call.services.get(Cluster).node;
     if (cluster !== undefined) handle(call, cluster);
-    else call.reply.error("ERR This instance has cluster support disabled");
+    else call.reply.error(NO_CLUSTER);
   });
 }
 

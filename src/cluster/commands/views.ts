@@ -4,7 +4,7 @@ import type { ReadyReply } from "../topology/ready_replies.ts";
 import type { Call } from "../../framework/call.ts";
 import { helpHandler, helpSpec } from "../../framework/help.ts";
 import { type CommandSpec, string } from "../../framework/spec.ts";
-import { inCluster } from "./_in_cluster.ts";
+import { inCluster, NO_CLUSTER } from "./_in_cluster.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `CLUSTER SLOTS` */
@@ -166,8 +166,26 @@ export const clusterHelp: CommandSpec = helpSpec("5.0.0", "cluster", {
   handler: inCluster(helpHandler),
 });
 
+/** The replies by which clients detect a cluster. */
+const PROBES: readonly ReadyReply[] = ["info", "nodes", "shards", "slots"];
+
+/** Libraries see an error, and a health check that looks for the state's text still finds it. */
+function probeRefusal(
+  name: ReadyReply,
+  cluster: ClusterNode,
+  directPort: number,
+): string {
+  if (name !== "info") return NO_CLUSTER;
+  const [state] = cluster.infoLines();
+  return `${NO_CLUSTER} for Sentinel's clients. Port ${directPort} reports ${state}`;
+}
+
 function readyHandler(name: ReadyReply) {
   return inCluster((call, cluster) => {
+    const look = PROBES.includes(name) && cluster.standaloneLookOf(call.client);
+    if (look) {
+      return call.reply.error(probeRefusal(name, cluster, look.directPort));
+    }
     const bytes = cluster.reply(name, call.client);
     const ptr = call.keyspace.need(call.core.putBytes(bytes));
     call.x.outputAppend(ptr, bytes.length);

@@ -49,7 +49,7 @@ import type { LocalNode } from "./local_node.ts";
 import type { MeetingPlace } from "./meeting.ts";
 import type { ProcessLocks } from "./process_locks.ts";
 import { type SlotRange, slotsOf } from "../../base/slot_ranges.ts";
-import type { Sharding } from "../../framework/services.ts";
+import type { Sharding, StandaloneLook } from "../../framework/services.ts";
 import { CLUSTER_OPTIONS, optionsOf } from "../options.ts";
 import { REPLICATION_OPTIONS } from "../../replication/options.ts";
 import { Catalog } from "../catalog/node/catalog.ts";
@@ -57,6 +57,10 @@ import { SharedCode } from "../catalog/node/shared_code.ts";
 import { SharedSettings } from "../catalog/node/shared_settings.ts";
 import { SharedPort } from "./shared_port.ts";
 import { SentinelPort } from "../sentinel/node/sentinel_port.ts";
+import {
+  hasAllKeys,
+  standaloneLookOf,
+} from "../sentinel/node/standalone_look.ts";
 import { NodeLogin } from "../bus/node/node_login.ts";
 
 /** Options that a view follows from, what this node publishes of itself, or its shard. */
@@ -361,6 +365,11 @@ export class ClusterNode implements LocalNode, Sharding {
     return this.view.nodes.has(id);
   }
 
+  standaloneLookOf(client: Client): StandaloneLook | undefined {
+    const { endpointType } = this.routing.approachOf(client);
+    return standaloneLookOf(this.view, client, endpointType === "hostname");
+  }
+
   // -------------------------------------------------------------- following
 
   #reach(view: ClusterView): void {
@@ -395,6 +404,7 @@ export class ClusterNode implements LocalNode, Sharding {
     );
     whenSettled(() => {
       if (changeLog.isActive) this.#tellOfLeavers(view, before);
+      if (hasAllKeys(before) && !hasAllKeys(view)) this.#endPartialStreams();
       blocking.endWhere((client, key) =>
         this.routing.blockedRefusal(client, key)
       );
@@ -402,6 +412,15 @@ export class ClusterNode implements LocalNode, Sharding {
         this.view.ownerOf(core.slotOf(name)) !== this.view.myShard
       );
     });
+  }
+
+  /** A replica that takes this node for a standalone server would lose keys unawares. */
+  #endPartialStreams(): void {
+    for (const client of this.server.clients.accepted()) {
+      if (client.isReplica && this.standaloneLookOf(client)) {
+        client.port.close();
+      }
+    }
   }
 
   /** A node that cannot read the cluster's state refuses clients, and lets another lead. */

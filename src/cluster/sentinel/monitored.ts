@@ -27,19 +27,26 @@ export interface Monitored {
   readonly sentinels: readonly Instance[];
 }
 
-/** The options and facts with which a node reads its view. */
-export interface ViewOptions {
-  readonly name: string;
+/** Which of a node's addresses a client is given. */
+interface Naming {
   readonly namesHosts: boolean;
   readonly namesTlsPorts: boolean;
   /** The address at which the client has reached this node, for nodes that have published none. */
   readonly localHost: string;
+}
+
+/** The options and facts with which a node reads its view. */
+export interface ViewOptions extends Naming {
+  readonly name: string;
   /** Whether this node has current evidence that the shard's master serves. */
   isLed(shard: ShardView): boolean;
 }
 
-export function monitoredOf(view: ClusterView, from: ViewOptions): Monitored {
-  const instanceOf = ({ id, facts, health }: NodeView): Instance => ({
+export function instanceOf(
+  { id, facts, health }: NodeView,
+  from: Naming,
+): Instance {
+  return {
     id,
     runId: facts.run,
     host: from.namesHosts && facts.hostname || facts.ip || from.localHost,
@@ -47,22 +54,28 @@ export function monitoredOf(view: ClusterView, from: ViewOptions): Monitored {
       ? facts.forwardingTlsPort || facts.tlsPort
       : facts.forwardingPort || facts.port,
     isDown: health !== "online",
-  });
+  };
+}
+
+export function monitoredOf(view: ClusterView, from: ViewOptions): Monitored {
   // All nodes name the same shard, and its master forwards to the others.
   const shard = view.ownerOf(0) ?? view.myShard;
   const isLed = shard === view.ownerOf(0) && from.isLed(shard);
   return {
     name: from.name,
     epoch: shard.epoch,
-    master: { ...instanceOf(shard.master), isDown: !isLed },
+    master: { ...instanceOf(shard.master, from), isDown: !isLed },
     replicas: shard.replicas.map((node) => ({
-      ...instanceOf(node),
+      ...instanceOf(node, from),
       isInSync: shard.inSync.includes(node.id),
       mayLead: !node.facts.staysReplica,
     })),
     sentinels: [...view.nodes.values()]
       .filter(({ id, facts }) => id !== view.me && facts.sentinelPort !== 0)
-      .map((node) => ({ ...instanceOf(node), port: node.facts.sentinelPort })),
+      .map((node) => ({
+        ...instanceOf(node, from),
+        port: node.facts.sentinelPort,
+      })),
   };
 }
 

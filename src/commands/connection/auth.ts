@@ -211,7 +211,8 @@ function replyHello(call: Call): void {
   reply.text("id");
   reply.integer(client.id);
   reply.text("mode");
-  reply.text(cluster === undefined ? "standalone" : "cluster");
+  const isCluster = cluster !== undefined && !cluster.standaloneLookOf(client);
+  reply.text(isCluster ? "cluster" : "standalone");
   reply.text("role");
   reply.text(state.followsMaster ? "replica" : "master");
   reply.text("modules");

@@ -116,6 +116,16 @@ export interface CodeControl<Call> {
   isRepeat(call: Call, name: string): boolean;
 }
 
+/** A cluster node, as a client sees it on a port that Sentinel names. */
+export interface StandaloneLook {
+  /** The master of this node's shard, as Sentinel names it. */
+  readonly master: { readonly host: string; readonly port: number };
+  /** The port that shows the cluster. */
+  readonly directPort: number;
+  /** Whether this node's snapshot and stream cover the whole cluster. */
+  readonly hasAllKeys: boolean;
+}
+
 /** Shares the key space with other servers. */
 export interface Sharding<Call> {
   readonly settings: SettingsControl<Call>;
@@ -166,6 +176,8 @@ export interface Sharding<Call> {
   readonly linkCount: number;
   readonly linkBytes: number;
   hasNode(id: string): boolean;
+  /** Undefined if the client sees that this is a cluster. */
+  standaloneLookOf(client: Client): StandaloneLook | undefined;
   /** Breaks the connections to another node, or those from it, for a moment. */
   cutLinks(node: string, direction: "to" | "from"): void;
 }

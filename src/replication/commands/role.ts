@@ -42,8 +42,12 @@ function replyMaster(
   }
 }
 
-function replyReplica({ reply }: Call, master: MasterFigures): void {
-  const { host, port, state, offset } = master;
+function replyReplica(
+  { client, reply, services: { cluster } }: Call,
+  master: MasterFigures,
+): void {
+  const { state, offset } = master;
+  const { host, port } = cluster?.standaloneLookOf(client)?.master ?? master;
   reply.array(5);
   reply.text("slave");
   reply.text(host);

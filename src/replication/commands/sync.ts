@@ -95,7 +95,10 @@ function synchronize(
   const { master, failover } = replication;
   const traits = replication.traitsOf(client);
   const { content, capabilities } = traits;
-  const problem = isOutdatedAikv(traits)
+  const look = call.services.cluster?.standaloneLookOf(client);
+  const problem = look?.hasAllKeys === false
+    ? `ERR this node has only one shard's keys. Use a tool for clusters, with port ${look.directPort}`
+    : isOutdatedAikv(traits)
     ? "ERR this replica's release of AiKv lacks data types that its master has. Upgrade it"
     : failover !== "no-failover"
     ? "NOMASTERLINK Can't SYNC while failing over"

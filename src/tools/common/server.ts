@@ -11,6 +11,7 @@ import {
   RespError,
   type RespReply,
 } from "../../base/resp/client.ts";
+import { TOOL_NAME } from "../../cluster/sentinel/cluster_view_names.ts";
 import { withOwnKeyspace } from "../../cluster/topology/keyspace_counts.ts";
 import { OWN_NAMES_CAPABILITY } from "../../replication/protocol/mod.ts";
 import { addressText, type Endpoint } from "./address.ts";
@@ -54,7 +55,15 @@ function isDrop(error: unknown): boolean {
   return error instanceof RespConnectionError && !error.isTimeout;
 }
 
-const UNKNOWN = /^ERR unknown command/;
+export const NO_CLUSTER = /cluster support disabled/;
+
+/** Errors that an AiKv keeps for ordinary clients, and the command that makes one a tool. */
+const REMEDIES: readonly (readonly [RegExp, readonly ByteString[]])[] = [
+  // It may have renamed the command.
+  [/^ERR unknown command/, ["REPLCONF", "capa", OWN_NAMES_CAPABILITY]],
+  // This may be a port that Sentinel names.
+  [NO_CLUSTER, ["HELLO", "2", "SETNAME", TOOL_NAME]],
+];
 const ATTEMPTS_MAX = 5;
 const NOT_A_BYTE = /[\u0100-\uffff]/;
 
@@ -123,12 +132,14 @@ export class Info {
 
   constructor(text: ByteString) {
     this.text = withOwnKeyspace(text);
-    this.#fields = new Map(
+    const fields = this.#fields = new Map(
       text.split("\r\n").filter((line) => line.includes(":")).map((line) => {
         const end = line.indexOf(":");
         return [line.slice(0, end), line.slice(end + 1)];
       }),
     );
+    // On a port that Sentinel names, a cluster node says that it is none.
+    if (fields.has("cluster_shard_nodes")) fields.set("cluster_enabled", "1");
   }
 
   /** Empty if there is no such field. */
@@ -284,13 +295,13 @@ export class Server {
     assert(!args.some((arg) => NOT_A_BYTE.test(arg)), "arguments are bytes");
     try {
       const present = connection ?? await this.#connected();
-      const reply = await present.call(...args);
-      if (!(reply instanceof RespError && UNKNOWN.test(reply.text))) {
-        return reply;
+      let reply = await present.call(...args);
+      for (const [error, remedy] of REMEDIES) {
+        if (!(reply instanceof RespError && error.test(reply.text))) continue;
+        await present.call(...remedy);
+        reply = await present.call(...args);
       }
-      // An AiKv may have renamed the command, which concerns its clients only.
-      await present.call("REPLCONF", "capa", OWN_NAMES_CAPABILITY);
-      return await present.call(...args);
+      return reply;
     } catch (error) {
       throw absenceOf(this.name, error);
     }

@@ -5,6 +5,7 @@
  */
 
 import type { Client } from "../../../framework/client.ts";
+import type { Sharding } from "../../../framework/services.ts";
 
 /** Commands that the tool sends before CLUSTER NODES. */
 const OPENING: ReadonlySet<string> = new Set(["auth", "info"]);
@@ -20,20 +21,25 @@ export function isClusterTool(client: Client): boolean {
   return client.attached(Opening)?.isTool === true;
 }
 
-/**
- * To be called before a keyless command runs.
- * @param laneCalls the fast lane's commands in this turn, which are counted at its end
- */
+/** Dependencies of {@linkcode observeOpening}. */
+interface OpeningHost {
+  /** `calls` are the fast lane's commands in this turn, which are counted at its end. */
+  readonly lane: { readonly calls: number };
+  readonly cluster: Pick<Sharding, "standaloneLookOf"> | undefined;
+}
+
+/** To be called before a keyless command runs. */
 export function observeOpening(
   client: Client,
   commandName: string,
-  laneCalls: number,
+  { lane, cluster }: OpeningHost,
 ): void {
   const isNodes = commandName === "cluster|nodes";
   if (!isNodes && !OPENING.has(commandName)) return;
   const known = client.attached(Opening);
-  if ((known?.count ?? 0) !== client.commandsProcessed + laneCalls) return;
+  if ((known?.count ?? 0) !== client.commandsProcessed + lane.calls) return;
   const opening = known ?? client.attach(new Opening());
-  if (isNodes) opening.isTool = true;
+  // Where the command is refused, a library has probed for a cluster.
+  if (isNodes) opening.isTool = !cluster?.standaloneLookOf(client);
   else opening.count++;
 }

@@ -231,7 +231,7 @@ export class Forwarding implements Hold {
     this.#plan = plan(new FrameRequest(this.#server.core, entry), map);
     switch (this.#plan.kind) {
       case "here":
-        observeOpening(client, entry.fullName, this.#server.lane.calls);
+        observeOpening(client, entry.fullName, this.#server);
         return refusal;
       case "refused":
         return this.#plan.text;

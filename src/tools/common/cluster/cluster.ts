@@ -2,7 +2,13 @@
 
 import { within } from "../../../base/sleep.ts";
 import { addressText, type Endpoint } from "../address.ts";
-import { byteStringOf, type Connect, Server, ServerError } from "../server.ts";
+import {
+  byteStringOf,
+  type Connect,
+  NO_CLUSTER,
+  Server,
+  ServerError,
+} from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
 import { isMigrating } from "./migrations.ts";
 
@@ -28,7 +34,6 @@ const OPEN_MAX = 3;
 
 /** Id of a server that is no node of a cluster. */
 const SINGLE = "single";
-const NO_CLUSTER = /cluster support disabled/;
 
 /** `CLUSTER NODES` of a server; one that is in no cluster appears as having all slots. */
 async function nodesOf(server: Server): Promise<string> {
@@ -39,7 +44,13 @@ async function nodesOf(server: Server): Promise<string> {
       NO_CLUSTER.test(error.message);
     if (!isSingle) throw error;
   }
-  if ((await server.info()).get("role") === "slave") {
+  const info = await server.info();
+  if (info.number("cluster_enabled") === 1) {
+    throw new ServerError(
+      `${server.name} hides its cluster on this port. Specify its direct port instead.`,
+    );
+  }
+  if (info.get("role") === "slave") {
     throw new ServerError(
       `${server.name} is a replica. Specify its master instead.`,
     );

@@ -2,38 +2,17 @@
 
 import { strict as assert } from "node:assert";
 import { scaled, toPlain } from "../../../_support/mod.ts";
-import { simulate } from "../../../_support/simulation/mod.ts";
-import { addReplicas, startCluster, untilAgreed } from "./_nodes.ts";
+import { untilInSync } from "./_nodes.ts";
+import {
+  ADDRESS,
+  ask,
+  fieldsOf,
+  PORT,
+  withShard,
+  withShards,
+} from "./_sentinels.ts";
 
-const PORT = 26379;
-const SETTINGS = `cluster-sentinel-port ${PORT}
-cluster-forward yes
-cluster-direct-port-offset 5000`;
-const ADDRESS = ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"];
 const FAILOVER = ["SENTINEL", "FAILOVER", "mymaster"];
-
-function withShard(replicaCount: number, test): Promise<void> {
-  return simulate(async (world) => {
-    const [master] = await startCluster(world, 1, SETTINGS);
-    const replicas = await addReplicas(world, master, replicaCount, SETTINGS);
-    await world.run(500);
-    await test(world, master, ...replicas);
-  });
-}
-
-async function ask(node, ...command) {
-  const client = await node.connect(PORT);
-  try {
-    return await client.call(...command);
-  } finally {
-    client.close();
-  }
-}
-
-const fieldsOf = (list) =>
-  Object.fromEntries(
-    list.flatMap((name, at) => at % 2 ? [] : [[name, list[at + 1]]]),
-  );
 
 const leads = (node) => node.server.cluster.view.isMaster;
 
@@ -69,11 +48,9 @@ Deno.test("every node names the master, its replicas and the other sentinels", (
   }));
 
 Deno.test("all nodes of several shards name one master", () =>
-  simulate(async (world) => {
-    const nodes = await startCluster(world, 3, SETTINGS);
-    await world.run(500);
-    for (const node of nodes) {
-      assert.deepEqual(await ask(node, ...ADDRESS), [nodes[0].host, "6379"]);
+  withShards(async (world, [master]) => {
+    for (const node of world.servers) {
+      assert.deepEqual(await ask(node, ...ADDRESS), [master.host, "6379"]);
     }
   }));
 
@@ -117,7 +94,7 @@ Deno.test("SENTINEL FAILOVER on any node hands over, and the old master disconne
         await master.connect(),
       ];
       const tool = await master.connect();
-      await tool.call("CLUSTER", "INFO");
+      await tool.call("INFO");
       await idle.call("GET", "a");
       await inTransaction.call("MULTI");
       await inTransaction.call("INCR", "a");
@@ -127,7 +104,7 @@ Deno.test("SENTINEL FAILOVER on any node hands over, and the old master disconne
       assert.equal((await inTransaction.call("EXEC")).length, 1);
       await world.run(200);
       assert.deepEqual([inTransaction.isClosed, tool.isClosed], [true, false]);
-      await untilAgreed(world, nodes);
+      await untilInSync(world, replica, 2);
     }
     assert.equal(await nodes[0].call("GET", "a"), "4");
   }));
