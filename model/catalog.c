@@ -32,6 +32,7 @@ static int changesMax = 3;
   M(C3b, "a node makes a change before it has the entries of the running nodes") \
   M(C4a, "a change is acknowledged before the running nodes have it") \
   M(C4b, "a change through some port gets no version") \
+  M(C4c, "a change that changes nothing keeps its entry although a node is away") \
   M(C5, "a change without the store takes a whole step")
 #include "options.h"
 
@@ -58,6 +59,20 @@ static void change(const State *s, int n) {
     if (outranks(other->entry, x->entry) && KEPT(C3b)) return;
   }
   if ((reachable < newest && (KEPT(C5) || s->acknowledged)) || outranks(s->store, x->entry)) return;
+  // The command gives the item the value that it has, so all entries with that value stand for this change.
+  bool isKnown = x->entry.version && !outranks(x->entry, s->store);
+  EACH(m) if (s->node[m].isDown && KEPT(C4c)) isKnown = false;
+  // Renumbering would reverse a tie of versions, which the real order decides once and for all.
+  EACH(m) if (s->node[m].entry.version == x->entry.version && s->node[m].entry.value != x->entry.value) isKnown = false;
+  if (s->snapshot.version == x->entry.version && s->snapshot.value != x->entry.value) isKnown = false;
+  if (isKnown) {
+    *t = *s; t->writer = n; t->count++;
+    EACH(m) if (s->node[m].entry.value == x->entry.value) t->node[m].entry.value = t->count;
+    if (s->snapshot.value == x->entry.value) t->snapshot.value = t->count;
+    t->store = t->change = y->entry;
+    EACH(m) t->node[m].owes = m != n && !s->node[m].isDown;
+    step(t, (Step){ FAULT, n }, "node %d keeps the entry for change %d", n, t->count);
+  }
   for (int clock = 1; clock <= (KEPT(C3a) ? 1 : 2); clock++) {
     *t = *s; t->writer = n;
     t->store = t->change = (Entry){ KEPT(C3a) ? x->entry.version + STEP : clock * STEP, ++t->count };

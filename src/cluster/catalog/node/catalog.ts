@@ -395,9 +395,10 @@ export class Catalog {
   async #whenKept(entries: readonly CatalogEntry[]): Promise<boolean> {
     const { config, replyGate, whenSettled } = this.#server;
     const ids = entries.map(idOf);
-    // An unchanged library keeps its entry, which this node may have failed to apply.
-    for (const id of ids) {
-      if (this.copy.of("functions").has(id)) this.#pending.add(id);
+    // An unchanged item keeps its entry, which this node may have failed to apply.
+    for (const [at, { part }] of entries.entries()) {
+      const mayBeKept = part !== "scripts" && part !== "search";
+      if (mayBeKept && this.copy.get(ids[at])) this.#pending.add(ids[at]);
     }
     for (;; await sleep(POLL_MS)) {
       await new Promise<void>(whenSettled);
@@ -551,8 +552,8 @@ export class Catalog {
       if (this.#hasReadStore && this.#node.isStoreWritable() && leftMs() > 0) {
         await this.peers.whenPulled();
         const write = async (): Promise<void> => {
-          const same = await this.#storedLibrary(changes);
-          if (same !== undefined) return void (entries = [same]);
+          const same = !isEdit && await this.#unchanged(changes);
+          if (same) return void (entries = same);
           await this.store.write(() =>
             isStored === undefined
               ? entries = entriesAt(isEdit ? undefined : this.#nextVersion())
@@ -586,19 +587,41 @@ export class Catalog {
     return recording;
   }
 
-  /** The entry of a library that is loaded again unchanged, as applications do at each start. */
-  async #storedLibrary(
-    [change, ...more]: readonly Change[],
-  ): Promise<CatalogEntry | undefined> {
-    const id = idOf(change);
-    const isSame = more.length === 0 && change.part === "functions" &&
-      this.copy.get(id)?.value === change.value;
-    if (!isSame) return undefined;
-    // This node may have missed a change.
-    await this.store.refresh(id);
-    const stored = this.store.get(id);
-    return stored?.value === change.value &&
-        !outranks(this.copy.get(id)!, stored)
+  /** The entries of items that a command has left as they are, as applications do at each start (C4). */
+  async #unchanged(
+    changes: readonly Change[],
+  ): Promise<CatalogEntry[] | undefined> {
+    if (!changes.every((one) => this.#repeatsEntry(one))) return undefined;
+    // This node may have missed a change, and another may have one that the store lacks (C5).
+    const [isLatest] = await Promise.all([
+      isCode(changes[0]) || this.peers.pullAll(),
+      ...changes.map((one) => this.store.refresh(idOf(one))),
+    ]);
+    const entries = changes.flatMap((one) => this.#storedAs(one) ?? []);
+    const isSame = isLatest && entries.length === changes.length &&
+      changes.every((one) => this.#repeatsEntry(one));
+    return isSame ? entries : undefined;
+  }
+
+  /** Whether a new entry would say nothing that this node's present one does not. */
+  #repeatsEntry({ part, name, value, redo }: Change): boolean {
+    const { entry, edits = [], isIgnored } =
+      this.copy.item(idOf({ part, name })) ?? {};
+    if (entry?.value !== value) return false;
+    if (isCode(entry)) return part === "functions";
+    // A command also overrules edits of files (C6), and the values of single machines.
+    const { fileVersion = entry.version, origin } = entry.history ?? {};
+    const isDerived = redo !== undefined && redo(null) !== value;
+    return fileVersion !== entry.version && edits.length === 0 && !isIgnored &&
+      (isDerived || origin === undefined) &&
+      !this.parts[part].mayDiffer?.(name);
+  }
+
+  /** The store's entry of an item, if it has this value and is the latest. */
+  #storedAs(item: Item): CatalogEntry | undefined {
+    const id = idOf(item);
+    const [stored, known] = [this.store.get(id), this.copy.get(id)];
+    return stored?.value === item.value && known && !outranks(known, stored)
       ? stored
       : undefined;
   }
@@ -611,9 +634,12 @@ export class Catalog {
     let entries: CatalogEntry[] = [];
     await this.store.refresh(SEARCH_ID);
     await this.peers.whenPulled();
-    await this.store.write(() =>
-      entries = [{ ...make(), version: this.#nextVersion() }]
-    );
+    await this.store.write(() => {
+      const item = make();
+      const same = this.#storedAs(item);
+      entries = [same ?? { ...item, version: this.#nextVersion() }];
+      return same ? [] : entries;
+    });
     this.merge(entries[0]);
     await this.#announce(entries);
   }

@@ -59,7 +59,7 @@ export class CatalogPeers {
   readonly #local: LocalCatalog;
   /** The nodes whose entries have all been merged since they connected. */
   readonly #pulled = new Set<string>();
-  readonly #pulling = new Map<string, Promise<void>>();
+  readonly #pulling = new Map<string, Promise<boolean>>();
 
   constructor(tracker: ViewTracker, links: Links, local: LocalCatalog) {
     this.#tracker = tracker;
@@ -104,14 +104,22 @@ export class CatalogPeers {
     await within(Promise.all(this.#pulling.values()), PULL_MS_MAX, undefined);
   }
 
-  async #pull(node: string): Promise<void> {
+  /** Asks all nodes again, and resolves to whether this one has the entries of each. */
+  async pullAll(): Promise<boolean> {
+    const others = this.#others;
+    if (!others.every((node) => this.#links.isLinked(node))) return false;
+    const pulls = Promise.all(others.map((node) => this.#pull(node)));
+    return (await within(pulls, PULL_MS_MAX, [false])).every(Boolean);
+  }
+
+  async #pull(node: string): Promise<boolean> {
     const digest = this.#digest;
     for (let from = 0;;) {
       const text = await this.#links.ask(node, PULL, `${from} ${digest}`).catch(
         () => "",
       );
       const [cluster, ...texts]: string[] = JSON.parse(text || "[]");
-      if (cluster !== this.#local.cluster()) return;
+      if (cluster !== this.#local.cluster()) return false;
       if (texts.length === 0) break;
       for (const entry of texts.flatMap((one) => parseEntry(one) ?? [])) {
         this.#local.merge(entry);
@@ -120,6 +128,7 @@ export class CatalogPeers {
     }
     this.#pulled.add(node);
     this.#local.onPulled();
+    return true;
   }
 
   get #digest(): string {
