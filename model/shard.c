@@ -1,4 +1,4 @@
-// One shard: replication, the in-sync set, failover. R1 to R24, R37 and R38 are rules of docs/internals/cluster-protocol.md.
+// One shard: replication, the in-sync set, failover. R1 to R24 and R37 to R39 are rules of docs/internals/cluster-protocol.md.
 //
 // Read next(): it lists everything that can happen, each with the conditions under which it may.
 //
@@ -17,6 +17,7 @@ typedef unsigned char u8;
 typedef struct {             // what etcd holds for the shard
   u8 epoch, leader;          // leader: a node, or NOBODY when the process that was elected has ended
   u8 inSync, lost;           // sets of nodes: the copy that the node holds now is listed; one is listed that no longer exists
+  u8 alone;                  // with --auto, why one copy is listed: WAITS for a second one, or WAIVED, which only the check reads
 } Record;
 typedef struct {             // a compare-and-swap, against the record as its sender last read it
   u8 state;                  // NONE; SENT: it may be executed at any time; OVER: it was, or never will be
@@ -31,6 +32,7 @@ typedef struct {
   u8 unapplied;              // with --early: so many effects at the end of the log are acknowledged, but not applied
   // The rest is what a leader knows.
   u8 inSync, lost;           // the set, as far as it is confirmed
+  u8 alone;
   u8 acked[NODES_MAX];       // offset that each node has acknowledged, or SILENT
   u8 present;                // nodes that did so for the copy that they hold now, not for one that is lost
   u8 promised;               // nodes whose promise holds
@@ -51,14 +53,16 @@ typedef struct {
 
 enum { FOLLOWER, CANDIDATE, LEADER };
 enum { NONE, SENT, OVER };
+enum { WAITS = 1, WAIVED };
 enum { SILENT = 255 };
-enum { WRITE, FINISH, FLUSH, RECEIVE, FOLLOW, DROP, STAND, REMOVE, ADD, HANDOVER, EXECUTE, LEARN, RESTART, FORCE, GIVE_UP, APPLY, FAIL };
+enum { WRITE, FINISH, FLUSH, RECEIVE, FOLLOW, DROP, STAND, REMOVE, ADD, HANDOVER, EXECUTE, LEARN, RESTART, FORCE, GIVE_UP, APPLY, FAIL, LOWER };
 
 static int nodes = 3, effects = 2, minInSync = 1, restartsMax = 0;
 static bool durable = false;     // nodes keep their logs on disk, but may still lose them
 static bool slow = false;        // a request to etcd takes its time: see ask()
 static bool longCommands = false;  // a command may outlive the lease and the epoch in which it began
 static bool early = false;       // a replica acknowledges an effect before it applies it
+static bool automatic = false;   // R39: min-in-sync is 2, but not for a new shard or after a takeover
 #define NOBODY nodes
 #define EACH(n) for (int n = 0; n < nodes; n++)
 #define BIT(n) (1 << (n))
@@ -102,7 +106,9 @@ static bool early = false;       // a replica acknowledges an effect before it a
   M(R24, "the thread that answers heartbeats goes on when its node stands for election") \
   M(R37, "a leader waits for a busy member although two other copies keep up") \
   M(R38a, "a replica that stops following discards effects that it has acknowledged but not applied") \
-  M(R38b, "a replica that cannot apply an acknowledged effect keeps its copy number")
+  M(R38b, "a replica that cannot apply an acknowledged effect keeps its copy number") \
+  M(R39a, "the set shrinks to one copy without an operator") \
+  M(R39b, "the winner of a recovery writes alone")
 #include "options.h"
 static bool exact = false;       // tell more states apart than needed, to check that those taken for the same are the same
 
@@ -134,7 +140,7 @@ static bool handsOver(const Node *L) { return L->ask.to.epoch; }
 // R10, R11, R14, R21
 static bool mayAnswer(const State *s, int l) {
   const Node *L = &s->node[l]; Record m = members(L);
-  if (L->role != LEADER || handsOver(L) || size(L->inSync | L->lost) < minInSync) return false;
+  if (L->role != LEADER || handsOver(L) || (size(L->inSync | L->lost) < minInSync && !automatic)) return false;
   if (!KEPT(R7a)) return !((m.inSync | m.lost) & ~BIT(l) & ~L->promised);
   return !(m.inSync & ~BIT(l) & ~(L->promised & L->present)) && !(m.lost & ~(L->promised & ~L->present));
 }
@@ -166,7 +172,7 @@ static void applyAcknowledged(Node *x) { if (KEPT(R38a)) x->unapplied = 0; else 
 static void becomeFollower(Node *x) {
   applyAcknowledged(x);
   x->role = FOLLOWER;
-  x->inSync = x->lost = x->present = x->promised = x->committed = x->open = x->accepted = 0;
+  x->inSync = x->lost = x->alone = x->present = x->promised = x->committed = x->open = x->accepted = 0;
   memset(x->acked, 0, sizeof x->acked); memset(&x->ask, 0, sizeof x->ask);
 }
 static void stepDown(State *s, int n) {
@@ -178,7 +184,7 @@ static void stepDown(State *s, int n) {
 static void becomeLeader(State *s, int n) {
   Node *x = &s->node[n];
   becomeFollower(x);
-  x->role = LEADER; x->epoch = s->record.epoch; x->inSync = s->record.inSync; x->lost = s->record.lost;
+  x->role = LEADER; x->epoch = s->record.epoch; x->inSync = s->record.inSync; x->lost = s->record.lost; x->alone = s->record.alone;
   memset(x->acked, SILENT, nodes);
 }
 static void loseIn(Record *r, int n) { if (HAS(r->inSync, n)) r->inSync &= ~BIT(n), r->lost |= BIT(n); }
@@ -207,7 +213,7 @@ static void learn(State *s, int n) {             // n reads the record
   Node *x = &s->node[n];
   if (s->record.leader == n && x->role != LEADER) becomeLeader(s, n);
   else if (x->role == LEADER && s->record.epoch == x->epoch)
-    x->inSync = s->record.inSync, x->lost = s->record.lost, memset(&x->ask, 0, sizeof x->ask);
+    x->inSync = s->record.inSync, x->lost = s->record.lost, x->alone = s->record.alone, memset(&x->ask, 0, sizeof x->ask);
   else stepDown(s, n);
 }
 static void execute(State *s, Record to) {       // etcd: the record is as the sender read it, and changes
@@ -234,6 +240,7 @@ static void next(const State *s) {
 
     // A leader executes a write. It need not hold any promise, only its answer does. Reads are left to answer().
     bool mayWrite = leads && !handsOver(x) && x->length < effects && (x->open || heardFromAll(s, n) || !KEPT(R19));
+    if (x->alone == WAITS && KEPT(R39b)) mayWrite = false;
     if (mayWrite && longCommands && !x->running) {
       *t = *s; y->open = y->running = 1;
       step(t, (Step){ WRITE, n }, "%c begins a long command", NAME(n));
@@ -301,13 +308,13 @@ static void next(const State *s) {
     if (x->role == FOLLOWER && HAS(s->record.inSync, n) && s->record.leader != n && !drains) {
       *t = *s; applyAcknowledged(y); y->role = CANDIDATE; y->epoch = s->record.epoch;
       if (KEPT(R11) && KEPT(R24)) EACH(l) if (!HAS(x->forgotten, l)) t->node[l].promised &= ~BIT(n);
-      ask(t, n, (Record){ 1, n, KEPT(R18) ? s->record.inSync : BIT(n), KEPT(R18) ? s->record.lost : 0 });
+      ask(t, n, (Record){ 1, n, KEPT(R18) ? s->record.inSync : BIT(n), KEPT(R18) ? s->record.lost : 0, s->record.alone });
       step(t, (Step){ STAND, n }, "%c has no promise left and asks etcd to lead", NAME(n));
     }
 
     // A leader changes the in-sync set or hands over, one request at a time: R13. (One that was replaced would ask in vain.)
     if (current && !x->ask.state) EACH(r) if (r != n) {
-      if (HAS(x->inSync | x->lost, r) && (size(x->inSync | x->lost) > minInSync || !KEPT(R14a))) {
+      if (HAS(x->inSync | x->lost, r) && (size(x->inSync | x->lost) > minInSync || !KEPT(R14a) || !KEPT(R39a))) {
         *t = *s; ask(t, n, (Record){ 0, n, x->inSync & ~BIT(r), x->lost & ~BIT(r) });
         step(t, (Step){ REMOVE, n, r }, "%c asks etcd to remove %c from the in-sync set", NAME(n), NAME(r));
       }
@@ -321,6 +328,11 @@ static void next(const State *s) {
         *t = *s; ask(t, n, (Record){ 1, r, x->inSync, x->lost });
         step(t, (Step){ HANDOVER, n, r }, "%c stops and asks etcd to make %c the leader", NAME(n), NAME(r));
       }
+    }
+
+    if (current && !x->ask.state && automatic && x->alone != WAIVED && !restartsMax) {    // R39c
+      *t = *s; ask(t, n, (Record){ 0, n, BIT(n), 0, WAIVED });
+      step(t, (Step){ LOWER, n }, "the operator lets %c go on alone", NAME(n));
     }
 
     // The process of n ends and another begins. Its request may still be on its way. (Of several such requests at most one
@@ -365,13 +377,13 @@ static void next(const State *s) {
 
   // R22: no process holds a listed copy. The operator chooses what to go on with.
   int full = 0; EACH(n) if (!s->node[n].empty) full |= BIT(n);
-  if ((!s->record.inSync || !KEPT(R22)) && !restartsMax) EACH(n) if ((!full || HAS(full, n)) && !s->node[n].running) {
+  if ((!s->record.inSync || !KEPT(R22)) && !restartsMax) EACH(n) if ((!full || HAS(full, n)) && !s->node[n].running) for (int waits = 0; waits <= automatic; waits++) {
     *t = *s; Node *y = &t->node[n];
     becomeFollower(y); y->empty = 0; y->disk = y->length;
-    execute(t, (Record){ 1, n, BIT(n), 0 }); learn(t, n);
+    execute(t, (Record){ 1, n, BIT(n), 0, waits ? WAITS : automatic ? WAIVED : 0 }); learn(t, n);
     int i = 0; while (i < t->seenLength && i < y->length && t->seen[i] == y->log[i]) i++;
     t->seenLength = i; memset(t->seen + i, 0, EFFECTS_MAX - i);                           // what clients saw beyond it is lost
-    step(t, (Step){ FORCE, n }, "the operator makes %c the leader", NAME(n));
+    step(t, (Step){ FORCE, n }, "%s makes %c the leader", waits ? "a recovery" : "the operator", NAME(n));
   }
 }
 
@@ -394,6 +406,7 @@ static void answer(State *t) {
     if (differ(L->log, sure, t->seen, t->seenLength)) violated("an acknowledged write is gone, and another stands in its place");
     if (sure == L->length && sure < t->seenLength) violated("a read misses an acknowledged write");
     if (sure > t->seenLength) {
+      if (automatic && sure > epochStart(L) && size(members(L).inSync | members(L).lost) < 2 && L->alone != WAIVED) violated("a write is acknowledged with one copy");
       if (t->failedAt < sure && L->log[t->failedAt] == t->failed) violated("a write that was answered with an error shows up");
       t->seenLength = sure; memcpy(t->seen, L->log, sure);
     }
@@ -481,9 +494,11 @@ static int reached(const State *s, int n, int fault) {
 }
 // R13: without etcd a leader cannot replace a lost member. When that keeps it from answering, it stops sending.
 static bool sends(const State *s, int l, int fault) {
-  return !stalls(l, fault) && !(is(NO_ETCD, l, fault) && KEPT(R13b) && (s->node[l].role != LEADER || s->node[l].lost || !mayAnswer(s, l) || !heardFromAll(s, l)));
+  return !stalls(l, fault) && !(is(NO_ETCD, l, fault) && KEPT(R13b) && (s->node[l].role != LEADER || s->node[l].lost || s->node[l].alone == WAITS || !mayAnswer(s, l) || !heardFromAll(s, l)));
 }
 static bool hears(const State *s, int n, int l, int fault) { return reach(n, l, fault) && sends(s, l, fault); }
+
+static int needed(const State *s) { return s->record.alone == WAIVED ? 1 : minInSync; }
 
 // Which of the steps in next() the nodes take by themselves.
 static bool wanted(const State *s, Step what, int fault) {
@@ -504,7 +519,7 @@ static bool wanted(const State *s, Step what, int fault) {
     case STAND:
       if (leader != NOBODY && hears(s, n, leader, fault))                                 // R20
         return s->node[leader].role == LEADER && !isBeginning(&s->node[n], &s->node[leader]) && KEPT(R20);
-      if (size(reached(s, n, fault)) < minInSync && KEPT(R16c)) return false;
+      if (size(reached(s, n, fault)) < needed(s) && KEPT(R16c)) return false;
       if (leader == NOBODY || !sends(s, leader, fault)) return true;
       EACH(m) if (reach(n, m, fault) && hears(s, m, leader, fault) && KEPT(R16b)) return false;
       return size(s->record.inSync | s->record.lost) <= minInSync || !KEPT(R14b);         // else the leader removes n first
@@ -514,9 +529,9 @@ static bool wanted(const State *s, Step what, int fault) {
 // Where it must end: one leader, all that it reaches in sync and up to date, and it answers reads and writes.
 static bool healed(const State *s, int fault) {
   int l = s->record.leader; bool possible = false;
-  EACH(n) if (HAS(s->record.inSync, n) && !stalls(n, fault) && !is(NO_ETCD, n, fault) && size(reached(s, n, fault)) >= minInSync) possible = true;
+  EACH(n) if (HAS(s->record.inSync, n) && !stalls(n, fault) && !is(NO_ETCD, n, fault) && size(reached(s, n, fault)) >= needed(s)) possible = true;
   if (!possible) return true;                    // R22
-  if (l == NOBODY || !sends(s, l, fault) || !mayAnswer(s, l) || !heardFromAll(s, l) || s->record.lost) return false;
+  if (l == NOBODY || !sends(s, l, fault) || !mayAnswer(s, l) || !heardFromAll(s, l) || s->record.lost || s->record.alone == WAITS) return false;
   if (s->record.inSync != reached(s, l, fault) && !is(NO_ETCD, l, fault)) return false;
   EACH(n) if (HAS(s->record.inSync, n) && n != l && (!connected(s, n, l) || s->node[n].length != s->node[l].length)) return false;
   return smallestAcked(s, l) == s->node[l].length;
@@ -533,7 +548,7 @@ static u64 fingerprint(const State *s) {
     const Node *x = &s->node[n];
     u8 b[8] = { x->role | x->empty << 2 | x->open << 3 | HAS(s->record.inSync, n) << 4 | HAS(s->record.lost, n) << 5 | (s->record.leader == n) << 6 | x->running << 7,
       PLACE(x->epoch), x->length | x->disk << 4, x->committed | (x->role == LEADER ? epochStart(x) : 0) << 4,
-      x->ask.state | x->ask.to.epoch << 2 | size(x->inSync) << 4 | size(x->lost) << 6, size(x->promised) | size(x->present) << 4, n == faultNow % nodes && faultNow >= 0 ? 1 + faultNow / nodes : 0, x->unapplied };
+      x->ask.state | x->ask.to.epoch << 2 | size(x->inSync) << 4 | size(x->lost) << 6, size(x->promised) | size(x->present) << 4, n == faultNow % nodes && faultNow >= 0 ? 1 + faultNow / nodes : 0, x->unapplied | x->alone << 4 };
     memcpy(&own[n], b, 8);
   }
   static const u8 orders[6][3] = { { 0, 1, 2 }, { 1, 0, 2 }, { 0, 2, 1 }, { 1, 2, 0 }, { 2, 0, 1 }, { 2, 1, 0 } };
@@ -544,11 +559,11 @@ static u64 fingerprint(const State *s) {
     if (exact ? o : !sorted) continue;
     place[nodes] = nodes;
 #define MOVED(set) ((u64)(HAS(set, 0) << place[0] | HAS(set, 1) << place[1] | (nodes > 2 ? HAS(set, 2) << place[2] : 0)))
-#define REQUEST(q) ((q).state ? (q).state | (u64)(q).to.epoch << 2 | (u64)place[(q).to.leader] << 4 | MOVED((q).to.inSync) << 8 | MOVED((q).to.lost) << 12 : 0)
+#define REQUEST(q) ((q).state ? (q).state | (u64)(q).to.epoch << 2 | (u64)place[(q).to.leader] << 4 | (u64)(q).to.alone << 6 | MOVED((q).to.inSync) << 8 | MOVED((q).to.lost) << 12 : 0)
     u8 names[EFFECTS_MAX][NODES_MAX + 2], count[EFFECTS_MAX] = { 0 };
 #define EFFECT(i, e) ({ int c = 0; while (c < count[i] && names[i][c] != (e)) c++; if (c == count[i]) names[i][count[i]++] = (e); \
     (u64)(exact ? RANK(used, EPOCH(e)) << 2 | ((e) & 3) : c); })
-    u64 h = mix(PLACE(s->record.epoch) | MOVED(s->record.inSync) << 8 | MOVED(s->record.lost) << 12 | place[s->record.leader] << 16 | s->restarts << 20 | s->seenLength << 24, REQUEST(s->orphan));
+    u64 h = mix(PLACE(s->record.epoch) | MOVED(s->record.inSync) << 8 | MOVED(s->record.lost) << 12 | place[s->record.leader] << 16 | s->restarts << 20 | s->seenLength << 24 | s->record.alone << 28, REQUEST(s->orphan));
     for (int i = 0; i < s->seenLength; i++) h = mix(h, EFFECT(i, s->seen[i]));
     if (mistake) h = mix(h, s->failedAt | s->failed << 8);
     for (int p = 0; p < nodes; p++) {
@@ -594,6 +609,7 @@ int main(int count, char **words) {
     if (!strcmp(w, "--nodes")) nodes = atoi(v), i++;
     else if (!strcmp(w, "--effects")) effects = atoi(v), i++;
     else if (!strcmp(w, "--min")) minInSync = atoi(v), i++;
+    else if (!strcmp(w, "--auto")) automatic = true, minInSync = 2;
     else if (!strcmp(w, "--restarts")) restartsMax = atoi(v), i++;
     else if (!strcmp(w, "--durable")) durable = true;
     else if (!strcmp(w, "--slow")) slow = true;
@@ -607,11 +623,11 @@ int main(int count, char **words) {
   if (nodes < 1 || nodes > NODES_MAX || effects < 1 || effects > EFFECTS_MAX) { puts("out of range"); return 2; }
   State s; memset(&s, 0, sizeof s);
   s.failedAt = SILENT;
-  s.record = (Record){ 1, 0, together ? BIT(nodes) - 1 : 1, 0 };
+  s.record = (Record){ 1, 0, together ? BIT(nodes) - 1 : 1, 0, automatic && !together ? WAIVED : 0 };
   EACH(n) if (n && !together) s.node[n].empty = 1;
   becomeLeader(&s, 0);
   if (mistake) printf("%s: %s. ", mistakes[mistake].id, mistakes[mistake].text);
-  printf("%d nodes, %d effects, min-in-sync %d, %s%s%s%s%s%s%s", nodes, effects, minInSync, durable ? "on disk" : "memory only",
+  printf("%d nodes, %d effects, min-in-sync %d%s, %s%s%s%s%s%s%s", nodes, effects, minInSync, automatic ? " by default" : "", durable ? "on disk" : "memory only",
     slow ? ", slow etcd" : "", longCommands ? ", long commands" : "", early ? ", early acknowledgements" : "", together ? "" : ", new shard", exact && !mistake ? ", exact" : "", heal ? ", always heals" : "");
   printf(mistake ? "\n" : ": "); fflush(stdout);
   return !search(&s, heal ? (minInSync < nodes ? FAULTS * nodes : 0) : -1);

@@ -87,7 +87,9 @@ function cluster({ info }: Observation): WriteWarning | undefined {
   } hash slots are unavailable`;
   if (info.get("cluster_state") !== "ok") {
     const detail = unavailable > 0 ? ` (${slots})` : "";
-    return { effect: REFUSED, cause: `the cluster is down${detail}.` };
+    const problem = info.get("cluster_shard_problem");
+    const advice = problem ? ` ${problem}.` : "";
+    return { effect: REFUSED, cause: `the cluster is down${detail}.${advice}` };
   }
   // With cluster-require-full-coverage no.
   return unavailable > 0

@@ -126,9 +126,9 @@ export const CLUSTER_OPTIONS = [
   ),
   option.number(
     "cluster-min-in-sync",
-    1n,
-    [1n, 100n],
-    "Minimum number of nodes, including the master, that must have a write before it is acknowledged. With fewer in sync, the shard is down. With 1, a master continues alone when its replicas fail.",
+    0n,
+    [0n, 100n],
+    "Minimum number of nodes, including the master, that must have a write before it is acknowledged. With fewer in sync, the shard is down. With 1, a master continues alone when its replicas fail. 0 means [2 in a shard of three or more nodes](../operating/cluster-failures.md#two-copies-of-every-write), and otherwise 1.",
     { since: "aikv" },
   ),
   option.bool(

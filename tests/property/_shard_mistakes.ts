@@ -226,7 +226,7 @@ export const MISTAKES: readonly Mistake[] = [
     text: "the set shrinks below min-in-sync",
     edits: [[
       CHANGES,
-      "inSync.length <= settings.minInSync",
+      "inSync.length <= this.#minInSync",
       "inSync.length <= 1",
     ]],
   },
@@ -290,7 +290,7 @@ export const MISTAKES: readonly Mistake[] = [
     text: "a node campaigns although it reaches fewer than min-in-sync",
     edits: [[
       CANDIDACY,
-      "if (answers.size + 1 < settings.minInSync) return false;",
+      "if (answers.size + 1 < store.minInSync) return false;",
       "",
     ]],
   },
@@ -341,7 +341,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R21",
     text: "a leader goes on writing while it hands over",
-    edits: [[LEADERSHIP, "hasRoom && !isHandingOver", "hasRoom"]],
+    edits: [[LEADERSHIP, " && !pausesWrites", ""]],
   },
   {
     rule: "R22",
@@ -419,5 +419,15 @@ export const MISTAKES: readonly Mistake[] = [
       'if (age === "newer") this.settle();',
       "if (true) this.settle();",
     ]],
+  },
+  {
+    rule: "R39a",
+    text: "the set shrinks to one copy without an operator",
+    edits: [[CHANGES, "nowMs < this.#waivedUntilMs", "true"]],
+  },
+  {
+    rule: "R39b",
+    text: "the winner of a recovery writes alone",
+    edits: [[REPLICA, "this.#store.minInSync > 1", "false"]],
   },
 ];

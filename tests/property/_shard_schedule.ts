@@ -43,6 +43,8 @@ class Schedule {
   readonly #random: SeededRandom;
   readonly #world: ShardWorld;
   readonly #minInSync: number;
+  /** The minimum is that of R39, and `#minInSync` its lower bound. */
+  readonly #isAuto: boolean;
   readonly #isDurable: boolean;
   /**
    * Copies that may be lost: so many, whichever they are; or any number, but never
@@ -58,6 +60,7 @@ class Schedule {
     const nodeCount = random.pickWeighted([[1, 1], [4, 2], [12, 3], [3, 5]]);
     this.#random = random;
     this.#minInSync = nodeCount === 1 ? 1 : random.integer(1, 2);
+    this.#isAuto = this.#minInSync === 1 && seed % 2 === 1;
     this.#isDurable = random.chance(0.4);
     this.#losses = nodeCount === 1 ? "all" : random.pickWeighted<
       number | "not the last" | "all"
@@ -66,7 +69,7 @@ class Schedule {
       Member,
       random,
       nodeCount,
-      minInSync: this.#minInSync,
+      minInSync: this.#isAuto ? "auto" : this.#minInSync,
       isDurable: this.#isDurable,
       failoverMs: FAILOVER_MS,
       messageMsMax: 20,
@@ -80,10 +83,16 @@ class Schedule {
     const { nodes, nowMs, store: { record } } = this.#world;
     const wanted = nodes.filter(({ isWanted }) => isWanted).length;
     return `${nodes.length} nodes, ${wanted} wanted, ` +
-      `min-in-sync ${this.#minInSync}, ` +
+      `min-in-sync ${this.#isAuto ? "auto" : this.#minInSync}, ` +
       `${this.#isDurable ? "durable, " : ""}losses: ${this.#losses}, ` +
       `lasting fault: ${this.#fault}, ` +
       `at ${Math.round(nowMs)} ms, ${JSON.stringify(record)}`;
+  }
+
+  /** The most copies that a write may need. */
+  get #neededCount(): number {
+    const wanted = this.#world.nodes.filter(({ isWanted }) => isWanted);
+    return this.#isAuto && wanted.length >= 3 ? 2 : this.#minInSync;
   }
 
   run(): Outcome {
@@ -153,7 +162,7 @@ class Schedule {
       record.inSync.filter((one) => one.node !== servingNode.name),
     );
     if (this.#random.chance(0.5)) this.#handOver(world.nodeOf(node));
-    else if (record.inSync.length > this.#minInSync) {
+    else if (record.inSync.length > this.#neededCount) {
       this.#loseReplica(world.nodeOf(node));
     }
   }
@@ -416,7 +425,7 @@ class Schedule {
           !cuts.has(`${node.name}>${other.name}`) &&
           // Without the store a candidate does not learn how its request ended.
           (other.reachesStore || other === node)
-        ).length >= this.#minInSync
+        ).length >= this.#neededCount
     );
   }
 }

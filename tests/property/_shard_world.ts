@@ -22,7 +22,7 @@ export interface ShardOptions {
   readonly Member: MemberClass;
   readonly random: SeededRandom;
   readonly nodeCount: number;
-  readonly minInSync: number;
+  readonly minInSync: ShardSettings["minInSync"];
   readonly isDurable: boolean;
   /** T of the protocol. */
   readonly failoverMs: number;
@@ -51,6 +51,8 @@ export class ShardWorld {
   canLoseAll = false;
   /** An operator has chosen a copy. */
   isForced = false;
+  /** Fewer than three nodes have been wanted at some time. */
+  #hasBeenSmall = false;
   writeCount = 0;
   electionCount = 0;
   lastWriteMs = 0;
@@ -105,6 +107,7 @@ export class ShardWorld {
 
   #settingsOf({ name, priority, isWanted }: ShardNode): ShardSettings {
     const { minInSync, isDurable, failoverMs } = this.#options;
+    this.#hasBeenSmall ||= this.nodes.filter((one) => one.isWanted).length < 3;
     return {
       node: name,
       others: this.nodes.filter((other) => other.isWanted)
@@ -248,6 +251,13 @@ export class ShardWorld {
     const [{ node, copy }] = record.inSync;
     const isTaken = record.epoch > before.epoch &&
       record.recovery?.gaps.at(-1)?.epoch === record.epoch;
+    const isGuarded = this.#options.minInSync === "auto" &&
+      !this.#hasBeenSmall && !this.isForced && this.store.lossCount === 0;
+    const isAlone = ({ inSync, awaitsCopy }: ShardRecord) =>
+      inSync.length === 1 && !awaitsCopy;
+    if (isGuarded && isAlone(record) && !isAlone(before)) {
+      throw new BrokenHistory("a shard goes on with one copy");
+    }
     if (isTaken) this.#noteTakeover(before, node, copy);
     this.#check();
     for (const node of this.nodes) this.tellRecord(node);

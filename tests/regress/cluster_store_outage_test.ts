@@ -55,9 +55,10 @@ for (const { settings, isStoreAway } of CASES) {
       if (isStoreAway) {
         world.network.separate(master.machine, world.store.machine);
       } else await master.call("CONFIG", "SET", ...settings.split(" "));
-      replica.kill();
+      replica.stop();
       const executed = await begin(master, "SET", "unknown", "1");
       await world.run(2000);
+      replica.kill();
       const held = [];
       for (const command of COMMANDS) {
         held.push(await begin(master, ...command));

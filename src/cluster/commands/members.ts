@@ -238,15 +238,19 @@ function failoverHandler(call: Call, cluster: ClusterNode): void {
   if (mode !== undefined && mode !== "force" && mode !== "takeover") {
     return call.reply.error(errors.SYNTAX);
   }
+  const { shard } = cluster;
+  const goesOnAlone = mode === "takeover" && shard.lacksCopies &&
+    optionsOf(call.services).clusterMinInSync === 0;
   // Nobody is as fast as a replica whose master is gone: what is asked for is done.
-  if (mode !== undefined && cluster.shard.hasTakenOver) return call.reply.ok();
-  const isNeeded = mode !== undefined && cluster.shard.awaitsTakeover;
+  if (mode !== undefined && shard.hasTakenOver && !goesOnAlone) {
+    return call.reply.ok();
+  }
+  const isNeeded = goesOnAlone || mode !== undefined && shard.awaitsTakeover;
   if (cluster.view.isMaster && !isNeeded) {
     return call.reply.error(
       "ERR You should send CLUSTER FAILOVER to a replica",
     );
   }
-  const { shard } = cluster;
   // As in Redis, a handover is acknowledged at once, but only if nothing speaks against it.
   if (shard.mayTakeHandover && (mode === undefined || !call.canBlock)) {
     shard.failOver(mode);

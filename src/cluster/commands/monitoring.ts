@@ -3,7 +3,6 @@
 import { slotsText } from "../../base/slot_ranges.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
-import { optionsOf } from "../options.ts";
 
 /** `# Cluster` */
 export function clusterLines(node: ClusterNode | undefined): string[] {
@@ -16,6 +15,7 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
     `cluster_shard_nodes:${replicas.length + 1}`,
     // These could lead without any loss.
     `cluster_shard_nodes_in_sync:${inSync.length}`,
+    `cluster_shard_min_in_sync:${node.shard.minInSync}`,
     `cluster_store_state:${node.health.storeState}`,
     `cluster_node_name:${facts.nodename}`,
     `cluster_peers:${node.bus.peerCheck.text}`,
@@ -68,7 +68,7 @@ export function nodeUnreadiness(
 
 /** Adds the metrics whose names begin with `aikv_cluster_`. */
 export function addNodeMetrics(text: MetricsText, node: ClusterNode): void {
-  const { catalog, health, linkBytes, moves, server, view } = node;
+  const { catalog, health, linkBytes, moves, view } = node;
   const { formats, isMaster, me, myShard, nodes } = view;
   text.gauge(
     "aikv_cluster_store_reachable",
@@ -117,8 +117,8 @@ export function addNodeMetrics(text: MetricsText, node: ClusterNode): void {
   );
   text.gauge(
     "aikv_cluster_min_in_sync",
-    "The value of cluster-min-in-sync.",
-    optionsOf(server).clusterMinInSync,
+    "Number of copies that a write needs in this node's shard.",
+    node.shard.minInSync,
   );
   text.gauge(
     "aikv_cluster_format_error",

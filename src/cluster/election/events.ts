@@ -21,8 +21,8 @@ export interface ShardSettings {
   readonly isLeaving: boolean;
   /** T: after so long without a leader another is elected. A leader puts it into the record. */
   readonly failoverMs: number;
-  /** `min-in-sync`: so many copies have an acknowledged write. */
-  readonly minInSync: number;
+  /** `min-in-sync`: so many copies have an acknowledged write. For `auto`, see R39. */
+  readonly minInSync: number | "auto";
   /**
    * As `replica-priority`: of those that have the same the smallest leads. With 0 a
    * replica does not campaign by itself, as with `cluster-replica-no-failover`,
@@ -114,7 +114,7 @@ export type ShardEvent =
   | { readonly kind: "settings"; readonly settings: ShardSettings }
   /**
    * CLUSTER FAILOVER. A leader hands over to the target, or to anyone. A replica asks
-   * for that; `force` and `takeover` are for replicas.
+   * for that; `force` is for replicas. `takeover` also lets a leader go on alone (R39c).
    */
   | {
     readonly kind: "failover";
@@ -275,11 +275,13 @@ export type Obstacle =
     /** The node with the most data of those that answer; undefined: this one. */
     readonly best: string | undefined;
   }
-  /** Fewer nodes than min-in-sync answer. */
+  /** Fewer nodes than min-in-sync answer or, for a leader, are in sync. */
   | {
     readonly kind: "too-few";
     readonly count: number;
     readonly needed: number;
+    /** No option asks for that many, so a takeover lowers it (R39c). */
+    readonly isDefault: boolean;
   }
   /** It leaves the lead to others, for its priority or its disk. */
   | { readonly kind: "priority" | "disk-error" }

@@ -88,7 +88,7 @@ export class Candidacy {
       this.#opposed = { epoch: record.epoch, sinceMs: state.nowMs };
     }
     const isDue = this.#isFree(record) && this.#isLeaderless(record) &&
-      this.#isUseful(record, mode !== undefined);
+      this.#isUseful(record, mode);
     if (!isDue) {
       this.#readySinceMs = undefined;
       return false;
@@ -134,13 +134,13 @@ export class Candidacy {
       this.#parts.following.isSilentSince(heardMs); // R16
   }
 
-  #isUseful(record: ShardRecord, isWanted: boolean): boolean {
-    const { state, preVote, following: { aheadOfEpoch } } = this.#parts;
-    const { settings } = state;
+  #isUseful(record: ShardRecord, mode: FailoverMode | undefined): boolean {
+    const { state, store, preVote, following: { aheadOfEpoch } } = this.#parts;
     if (!this.#isAsked(record)) return false;
+    if (mode === "takeover" && state.settings.minInSync === "auto") return true; // R39c
     const { answers } = preVote;
-    if (answers.size + 1 < settings.minInSync) return false; // R16c
-    if (isWanted || aheadOfEpoch === record.epoch) return true; // R20
+    if (answers.size + 1 < store.minInSync) return false; // R16c
+    if (mode !== undefined || aheadOfEpoch === record.epoch) return true; // R20
     return !this.#isBarred(record) &&
       (this.hasEnded(record) || !this.#isLed(record.epoch)); // R16b
   }
@@ -303,8 +303,9 @@ export class Candidacy {
         : undefined;
     }
     const count = answers.size + 1;
-    const needed = settings.minInSync;
-    if (count < needed) return { kind: "too-few", count, needed };
+    const needed = this.#parts.store.minInSync;
+    const isDefault = settings.minInSync === "auto";
+    if (count < needed) return { kind: "too-few", count, needed, isDefault };
     if (!this.#isBarred(record)) return undefined;
     return { kind: settings.hasDiskError ? "disk-error" : "priority" };
   }

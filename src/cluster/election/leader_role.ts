@@ -26,6 +26,8 @@ const EARLY_BEAT_SHARE = 0.8;
 
 /** A member's behaviour while it leads, for one epoch. It lasts as long as its epoch. */
 export class LeaderRole {
+  /** A write could not be committed, so none is executed: it can still be refused (R12). */
+  lacksCopies = false;
   readonly #state: MemberState;
   readonly #store: RecordClient;
   readonly #check: RecordCheck;
@@ -57,20 +59,19 @@ export class LeaderRole {
 
   /** Why it does not serve, if that is going to last. */
   get obstacle(): Obstacle | undefined {
-    const { nowMs, settings: { minInSync: needed } } = this.#state;
-    if (nowMs < this.#service.untilMs) return undefined;
-    const { failoverMs } = this.#store;
+    const { nowMs, settings } = this.#state;
+    const { lacksCopies } = this;
+    if (nowMs < this.#service.untilMs && !lacksCopies) return undefined;
+    const { failoverMs, minInSync: needed } = this.#store;
     if (this.#store.isSilent(failoverMs)) return { kind: "store" };
     if (this.#check.isInDoubt) {
       const nodes = this.#check.missing;
       return { kind: "unconfirmed", nodes, best: undefined };
     }
-    const heard = [...this.#leadership.acknowledged.values()]
-      .filter(({ node, sentMs }) =>
-        nowMs < sentMs + failoverMs || this.#changes.isBusy(node)
-      );
-    const count = heard.length + 1;
-    return count < needed ? { kind: "too-few", count, needed } : undefined;
+    if (!lacksCopies) return undefined;
+    const count = this.#changes.liveCount;
+    const isDefault = settings.minInSync === "auto";
+    return { kind: "too-few", count, needed, isDefault };
   }
 
   // ------------------------------------------------------------------- messages
@@ -105,6 +106,11 @@ export class LeaderRole {
     const isInTheWay = message.isForced && this.#state.hasRunningCommand &&
       this.#leadership.hasMember(to);
     if (isInTheWay) this.#state.act({ kind: "end-command" });
+  }
+
+  /** Lets it go on alone, if it lacks copies within this time (R39c). */
+  waiveMinimum(timeoutMs: number): void {
+    this.#changes.waiveMinimum(timeoutMs);
   }
 
   /** Asks for this journal until the record has it (R29). */
@@ -166,7 +172,7 @@ export class LeaderRole {
       event.kind === "message" && event.message.kind === "ack" &&
         this.#leadership.isMember(event.message.copy);
     return isOfMember && nowMs < this.#service.untilMs &&
-      this.#changes.isAtRest && !this.#check.isInDoubt &&
+      this.#changes.isAtRest && !this.lacksCopies && !this.#check.isInDoubt &&
       !this.#beatsEarly(event, nowMs);
   }
 
@@ -182,9 +188,13 @@ export class LeaderRole {
   }
 
   proceed(event: ShardEvent): void {
+    this.lacksCopies = this.#changes.liveCount < this.#store.minInSync;
     this.advance();
+    const holdsLease = this.#state.nowMs < this.#service.untilMs;
     // While its lease holds nobody else can have been elected, in whatever store.
-    if (this.#state.nowMs < this.#service.untilMs) this.#check.confirm();
+    if (holdsLease) this.#check.confirm();
+    if (holdsLease && !this.lacksCopies) this.#changes.waiveMinimum(0);
+    if (this.#leadership.isMute) this.#changes.noteMute();
     const next = this.#check.isInDoubt ? undefined : this.#changes.next(); // R26
     if (next !== undefined) {
       this.#store.ask(next);
@@ -200,7 +210,9 @@ export class LeaderRole {
 
   #serve(): void {
     const { executes, committedOffset, untilMs } = this.#service;
-    const service = this.#leadership.service(this.#changes.isHandingOver);
+    const service = this.#leadership.service(
+      this.#changes.isHandingOver || this.lacksCopies,
+    );
     if (
       service.executes === executes && service.untilMs === untilMs &&
       service.committedOffset === committedOffset

@@ -63,7 +63,7 @@ export class Leadership {
   joining: string | undefined = undefined;
   /** Earlier promises do not count. */
   #trustsSinceMs = -Infinity;
-  /** The latest time at which it could answer. */
+  /** The latest time at which it could answer reads and writes. */
   #servedMs: number;
 
   constructor(state: MemberState, store: RecordClient) {
@@ -243,18 +243,19 @@ export class Leadership {
    * The right to serve at present. All members have promised in this epoch, so each
    * follows, and none has effects that this copy lacks (R19).
    *
-   * @param isHandingOver no write is to be executed
+   * @param pausesWrites for a handover, or for lack of copies
    */
-  service(isHandingOver: boolean): Service {
+  service(pausesWrites: boolean): Service {
     const { settings, held: { committedOffset, offset }, nowMs } = this.#state;
-    const isServing = this.record.inSync.length >= settings.minInSync && // R14a
-      !this.hasHandedOver;
+    const { inSync, awaitsCopy } = this.record;
+    const isComplete = inSync.length >= this.#store.minInSync; // R14a
+    const isServing = (isComplete || awaitsCopy) && !this.hasHandedOver;
     const untilMs = isServing ? this.promisedMs : -Infinity;
-    if (nowMs < untilMs) this.#servedMs = nowMs;
+    if (nowMs < untilMs && isComplete) this.#servedMs = nowMs;
     const hasRoom = offset - committedOffset < settings.uncommittedBytesMax;
     const executes = untilMs === -Infinity
       ? "nothing" // R12
-      : hasRoom && !isHandingOver
+      : hasRoom && isComplete && !pausesWrites // R39b
       ? "all"
       : "reads";
     return { executes, committedOffset, untilMs };

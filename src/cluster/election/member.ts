@@ -7,7 +7,7 @@
  *      ▲       └── the record names this process (R21) ─────────────┘       │
  *      └── another was elected (R17) ─────────────────────┴─────────────────┘
  *
- * The rules R1 to R38 are those of docs/internals/cluster-protocol.md; each is named where it
+ * The rules R1 to R39 are those of docs/internals/cluster-protocol.md; each is named where it
  * is kept. docs/internals/decisions/0036-failover.md says why it is pure.
  */
 
@@ -90,9 +90,20 @@ export class ShardMember {
     return this.#state.held.offset;
   }
 
-  /** R38. A write that replicas fail to apply has one copy, which min-in-sync 2 forbids. */
+  /** R38. A write that replicas fail to apply has one copy, which a configured minimum forbids. */
   get mayAcknowledgeReceipt(): boolean {
-    return this.#state.settings.minInSync <= 1;
+    const { minInSync } = this.#state.settings;
+    return minInSync === "auto" || minInSync === 1;
+  }
+
+  /** The number of copies that a write needs. */
+  get minInSync(): number {
+    return this.#store.minInSync;
+  }
+
+  /** Whether it leads, and fewer copies than that can take a write. */
+  get lacksCopies(): boolean {
+    return this.#leader?.lacksCopies === true;
   }
 
   /** Whether it waits for other nodes to confirm the record (R26, R27). */
@@ -212,8 +223,10 @@ export class ShardMember {
         const { mode, timeoutMs, target } = event;
         const isOverruled = mode === "takeover" && this.#check.isInDoubt;
         if (this.#leader !== undefined && isOverruled) this.#stepDown();
-        if (this.#leader !== undefined) this.#leader.offer(timeoutMs, target);
-        else this.#replica.requestFailover(mode, timeoutMs);
+        if (this.#leader === undefined) {
+          this.#replica.requestFailover(mode, timeoutMs);
+        } else if (mode === "takeover") this.#leader.waiveMinimum(timeoutMs);
+        else this.#leader.offer(timeoutMs, target);
       }
     }
   }
@@ -346,7 +359,7 @@ export class ShardMember {
     before: ShardRecord | undefined,
     lost: readonly ListedCopy[],
   ): void {
-    const { preVote, candidacy } = this.#replica;
+    const { preVote, candidacy, takeoverMs } = this.#replica;
     const hasLostLeader = before !== undefined && candidacy.hasLost(before);
     if (hasLostLeader) candidacy.backoff.noteReplaced(before.leader?.run);
     this.#replica.end();
@@ -356,6 +369,7 @@ export class ShardMember {
     held.lead(epoch);
     this.#state.save(); // R3
     this.#leader = new LeaderRole(this.#state, this.#store, this.#check);
+    this.#leader.waiveMinimum(takeoverMs);
     if (hasLostLeader) this.#leader.doubt(before.leader?.node ?? "");
     this.#state.act({ kind: "lead", epoch, lost });
     for (const to of preVote.nodes) this.#state.send(to, this.#here(""));

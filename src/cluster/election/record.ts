@@ -4,7 +4,8 @@
  *
  *     {"format":1,"epoch":3,"leader":{"node":"…","run":"…"},
  *      "inSync":[{"node":"…","copy":"…"}],"failoverMs":500,"version":2,"restored":"…",
- *      "journal":"…","recovery":{"floor":{"offset":90,"epoch":3},"gaps":[…]}}
+ *      "journal":"…","recovery":{"floor":{"offset":90,"epoch":3},"gaps":[…]},
+ *      "awaitsCopy":true}
  */
 
 import { isCount, jsonObject } from "../json_object.ts";
@@ -61,6 +62,8 @@ export interface ShardState extends RecordVersion {
   /** Text that a leader has left for itself and all later ones (R29). */
   readonly journal?: string;
   readonly recovery?: RecoveryFacts;
+  /** A recovery has left one copy, which takes no writes until another joins (R39b). */
+  readonly awaitsCopy?: true;
 }
 
 /** A shard's state, with the revision at which the store has it. */
@@ -122,8 +125,9 @@ const FORMAT = 1;
 export function recordText(state: ShardState): string {
   const { epoch, leader, inSync, failoverMs, version, restored } = state;
   const content = { epoch, leader, inSync, failoverMs, version, restored };
-  const { journal, recovery } = state;
-  return JSON.stringify({ format: FORMAT, ...content, journal, recovery });
+  const { journal, recovery, awaitsCopy } = state;
+  const optional = { journal, recovery, awaitsCopy };
+  return JSON.stringify({ format: FORMAT, ...content, ...optional });
 }
 
 /** Reads a text of the store; undefined if this version cannot have written it. */
@@ -138,6 +142,7 @@ export function parseRecord(text: string): ShardState | undefined {
     restored,
     journal,
     recovery,
+    awaitsCopy,
   } = jsonObject<ShardState & { format: unknown }>(text);
   const isValid = format === FORMAT && isCount(epoch) && isCount(failoverMs) &&
     (leader === undefined || hasTexts(leader, "node", "run")) &&
@@ -154,6 +159,7 @@ export function parseRecord(text: string): ShardState | undefined {
     ...restored !== undefined && { restored },
     ...journal !== undefined && { journal },
     ...recovery !== undefined && { recovery },
+    ...awaitsCopy === true && { awaitsCopy },
   };
 }
 

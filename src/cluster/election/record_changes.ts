@@ -24,6 +24,9 @@ const STANDSTILL = 4;
 /** A killed replica waits so many times T for its removal; after that it continues. */
 const KILL_TIMEOUTS = 8;
 
+/** Members have so many times T to find a leader again that was mute. */
+const RETURN_TIMEOUTS = 2;
+
 /** A planned change of leader, for which nothing more is written (R21). */
 interface Handover {
   readonly target: string;
@@ -54,6 +57,10 @@ export class RecordChanges {
   #joiningMs = -Infinity;
   /** The last member, which fell silent during a shutdown. It stays even if its connection times out. */
   #spared: string | undefined = undefined;
+  /** Until then, members that are not heard yet are on their way back (R14c). */
+  #returnsUntilMs = -Infinity;
+  /** Until then, an operator lets the default minimum fall to one (R39c). */
+  #waivedUntilMs = -Infinity;
 
   constructor(
     state: MemberState,
@@ -75,6 +82,37 @@ export class RecordChanges {
     this.#doubtedMs.clear();
   }
 
+  /** To be called while it sends no heartbeats, and so cannot be answered (R13b). */
+  noteMute(): void {
+    const graceMs = RETURN_TIMEOUTS * this.#store.failoverMs;
+    this.#returnsUntilMs = this.#state.nowMs + graceMs;
+  }
+
+  /** The operator accepts one copy if the shard cannot serve otherwise; 0 ends that. */
+  waiveMinimum(durationMs: number): void {
+    this.#waivedUntilMs = this.#state.nowMs + durationMs;
+  }
+
+  /** The size below which the set does not shrink. */
+  get #minInSync(): number {
+    const { nowMs, settings } = this.#state;
+    const isWaived = settings.minInSync === "auto" &&
+      nowMs < this.#waivedUntilMs;
+    return isWaived ? 1 : this.#store.minInSync;
+  }
+
+  /** The listed copies that can take a write at present, this one included. */
+  get liveCount(): number {
+    const { record: { inSync }, acknowledged } = this.#leadership;
+    const { held, nowMs } = this.#state;
+    return inSync.filter(({ node, copy }) => {
+      if (copy === held.copy) return true;
+      const sentMs = acknowledged.get(copy)?.sentMs ?? -Infinity;
+      return sentMs >= (this.#doubtedMs.get(node) ?? -Infinity) &&
+        (nowMs < sentMs + this.#store.failoverMs || this.isBusy(node));
+    }).length;
+  }
+
   /** A node is silent unless it is heard from now on. */
   doubt(node: string): void {
     this.#doubtedMs.set(node, this.#state.nowMs);
@@ -91,11 +129,11 @@ export class RecordChanges {
    * CLIENT KILL, no more than the backlog is kept for it, unless the set needs it (R14a).
    */
   removesBeforeResync(node: string, { copy, position }: Follow): boolean {
-    const { held, nowMs, settings } = this.#state;
+    const { held, nowMs } = this.#state;
     const leadership = this.#leadership;
     const { backlogBytes, untilMs } = this.#killed;
     const isRemoved = nowMs < untilMs && leadership.isMember(copy) &&
-      leadership.record.inSync.length > settings.minInSync &&
+      leadership.record.inSync.length > this.#store.minInSync &&
       held.offset - position.offset > backlogBytes;
     if (isRemoved) this.doubt(node);
     return isRemoved;
@@ -148,7 +186,7 @@ export class RecordChanges {
   next(): ShardState | undefined {
     this.#checkHandover();
     if (this.#store.request !== undefined) return undefined; // R13a
-    const { epoch, leader, inSync, failoverMs, restored } =
+    const { epoch, leader, inSync, failoverMs, restored, awaitsCopy } =
       this.#leadership.record;
     const successor = this.#successor(inSync);
     if (successor !== undefined) {
@@ -157,9 +195,10 @@ export class RecordChanges {
     const set = this.#joined(inSync) ?? this.#reduced(inSync);
     const { settings } = this.#state;
     const { journal } = this;
+    const stillAwaits = awaitsCopy && set === undefined && this.#minInSync > 1;
     // Any change takes the mark off a record that was put back.
     const isAsWanted = set === undefined && restored === undefined &&
-      settings.failoverMs === failoverMs &&
+      settings.failoverMs === failoverMs && (stillAwaits || !awaitsCopy) &&
       (journal === undefined || journal === this.#leadership.record.journal);
     if (isAsWanted) return undefined;
     return {
@@ -168,6 +207,7 @@ export class RecordChanges {
       inSync: set ?? inSync,
       failoverMs: settings.failoverMs,
       ...journal !== undefined && { journal },
+      ...stillAwaits && { awaitsCopy },
       ...set !== undefined && set.length < inSync.length &&
         { recovery: this.#leadership.raisedFloor },
     };
@@ -269,6 +309,7 @@ export class RecordChanges {
 
   #reasonToRemove(one: ListedCopy): RemovalReason | undefined {
     if (!this.#state.settings.others.includes(one.node)) return "left";
+    if (!this.#state.isPast(this.#returnsUntilMs)) return undefined; // R14c
     const reason = this.#silenceOf(one);
     const isExcused = reason === "silent" && !this.#isOverdue(one.copy);
     if (reason !== undefined && !isExcused) return reason;
@@ -279,7 +320,7 @@ export class RecordChanges {
 
   #reduced(inSync: readonly ListedCopy[]): readonly ListedCopy[] | undefined {
     const { settings, held } = this.#state;
-    if (inSync.length <= settings.minInSync) return undefined; // R14a
+    if (inSync.length <= this.#minInSync) return undefined; // R14a
     for (const one of inSync) {
       const { node, copy } = one;
       if (copy === held.copy) continue;

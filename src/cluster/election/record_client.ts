@@ -6,6 +6,7 @@
  */
 
 import { assert } from "../../base/assert.ts";
+import { minInSyncOf } from "./min_in_sync.ts";
 import {
   compareRecords,
   isListed,
@@ -104,6 +105,11 @@ export class RecordClient {
   get failoverMs(): number {
     const { failoverMs } = this.#record ?? this.#state.settings;
     return Math.min(failoverMs, this.#request?.next.failoverMs ?? Infinity);
+  }
+
+  /** The number of copies that a write needs. */
+  get minInSync(): number {
+    return minInSyncOf(this.#state.settings, this.#known);
   }
 
   /** Between heartbeats, and between attempts at anything. */
@@ -287,8 +293,12 @@ export class RecordClient {
 }
 
 function isSameState(one: ShardState, other: ShardState): boolean {
-  // An earlier release remembers a record without `recovery`.
-  const ignored = { restored: undefined, recovery: undefined };
+  // An earlier release remembers a record without the last two.
+  const ignored = {
+    restored: undefined,
+    recovery: undefined,
+    awaitsCopy: undefined,
+  };
   return recordText({ ...one, ...ignored }) ===
     recordText({ ...other, ...ignored });
 }

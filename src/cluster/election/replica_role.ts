@@ -67,6 +67,12 @@ export class ReplicaRole {
     this.candidacy = new Candidacy({ state, store, following, preVote, here });
   }
 
+  /** The time that an operator's takeover was given; 0 if none is under way. */
+  get takeoverMs(): number {
+    const request = this.#request;
+    return request?.mode === "takeover" ? request.untilMs - request.sinceMs : 0;
+  }
+
   /** It leads now. */
   end(): void {
     this.following.stop();
@@ -211,14 +217,19 @@ export class ReplicaRole {
     mode: FailoverMode | undefined,
     epoch = record.epoch + 1,
   ): void {
-    const { settings: { node, damage }, held } = this.#state;
+    const { settings: { node, damage, minInSync }, held } = this.#state;
     if (held.isInherited) this.following.renumber(); // R31
     const recovery = afterRecovery(record, {
       from: damage === undefined ? held.position : NO_POSITION,
       epoch,
       ...mode === "takeover" && { isDiscarded: true },
     });
-    this.#campaign({ ...record, recovery }, [{ node, copy: held.copy }], epoch);
+    const isGuarded = minInSync === "auto" && mode !== "takeover";
+    const awaitsCopy = isGuarded && this.#store.minInSync > 1 || undefined; // R39b
+    this.#campaign({ ...record, recovery, awaitsCopy }, [{
+      node,
+      copy: held.copy,
+    }], epoch);
   }
 
   #campaign(
@@ -227,7 +238,7 @@ export class ReplicaRole {
     epoch = record.epoch + 1,
   ): void {
     const { settings: { node }, held, run } = this.#state;
-    const { failoverMs, recovery } = record;
+    const { failoverMs, recovery, awaitsCopy } = record;
     this.following.stop();
     // From now on it follows only leaders of this epoch or later ones (R17).
     held.acceptedEpoch = Math.max(held.acceptedEpoch, record.epoch);
@@ -241,6 +252,7 @@ export class ReplicaRole {
       inSync,
       failoverMs,
       ...recovery && { recovery },
+      ...awaitsCopy && { awaitsCopy },
     });
   }
 

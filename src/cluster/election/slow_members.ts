@@ -72,12 +72,12 @@ export class SlowMembers {
    */
   #canSpare(copy: string): boolean {
     const { record: { inSync }, acknowledged } = this.#leadership;
-    const { held, settings: { minInSync } } = this.#state;
+    const { held } = this.#state;
     const steady = inSync.filter((other) =>
       other.copy === held.copy || other.copy !== copy &&
         this.#hasKeptUp(acknowledged.get(other.copy), this.#store.failoverMs)
     );
-    return steady.length >= Math.max(COPIES_KEPT, minInSync);
+    return steady.length >= Math.max(COPIES_KEPT, this.#store.minInSync);
   }
 
   #hasKeptUp(one: AcknowledgedCopy | undefined, durationMs: number): boolean {

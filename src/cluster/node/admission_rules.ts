@@ -5,7 +5,6 @@ import {
   both,
 } from "../../server/execution/admission_rule.ts";
 import type { ClusterNode } from "./cluster_node.ts";
-import { DOWN } from "./routing.ts";
 import { idOf } from "../catalog/entries.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 import { DEFAULT_USER, userWithRights } from "../../acl/mod.ts";
@@ -153,7 +152,7 @@ export function waitingRules(
       client: (client, entry) =>
         health.isOutage &&
           pause.holdsUp(client, admission.flagsOf(client, entry))
-          ? routing.formatError ?? DOWN
+          ? routing.formatError ?? health.outageError
           : undefined,
     },
     {

@@ -65,6 +65,7 @@ import { NodeLogin } from "../bus/node/node_login.ts";
 
 /** Options that a view follows from, what this node publishes of itself, or its shard. */
 const FOLLOWED_OPTIONS = [
+  "cluster-acknowledge",
   "cluster-announce-ip",
   "cluster-announce-port",
   "cluster-announce-tls-port",
@@ -150,6 +151,7 @@ export class ClusterNode implements LocalNode, Sharding {
     this.bus = new ClusterBus(server, identity, store, secrets, {
       onChange: (node) => {
         this.#offsets.forget(node);
+        this.#departure?.follow();
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.shard.doubt(node);
         else this.catalog.peers.noteLinked(node);

@@ -46,8 +46,14 @@ export class Departure implements LateReplicas {
       .filter(({ id, facts }) => id !== me && !facts.staysReplica);
   }
 
+  /** The in-sync nodes that run: one that has exited stays in a set at its minimum. */
+  get #inSync(): readonly string[] {
+    const { links, view: { me, myShard } } = this.#node;
+    return myShard.inSync.filter((id) => id === me || links.isLinked(id));
+  }
+
   get #hasSuccessor(): boolean {
-    const { inSync } = this.#node.view.myShard;
+    const inSync = this.#inSync;
     return this.#willing.some(({ id }) => inSync.includes(id));
   }
 
@@ -55,7 +61,7 @@ export class Departure implements LateReplicas {
   get #expectsSuccessor(): boolean {
     const { replicas } = this.#node.server.get(Replication);
     const online = replicas.filter(({ state }) => state === "online");
-    return online.length >= this.#node.view.myShard.inSync.length &&
+    return online.length >= this.#inSync.length &&
       this.#willing.some(({ health }) => health === "online");
   }
 
@@ -84,7 +90,7 @@ export class Departure implements LateReplicas {
     }
   }
 
-  /** To be called with each view: a replica that has joined is offered the lead. */
+  /** To be called with each view and each change of a link: a replica that has joined is offered the lead. */
   follow(): void {
     if (!this.#hasBegun) return;
     const hasSuccessor = this.#hasSuccessor;

@@ -173,7 +173,9 @@ function obstacleText(
     case "store":
       return "the cluster store is unreachable or has no record of the shard. Elections and changes to the in-sync set are blocked until it recovers";
     case "too-few":
-      return `only ${obstacle.count} of the ${obstacle.needed} nodes required by cluster-min-in-sync are reachable. Start another node, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on the running nodes`;
+      return obstacle.isDefault
+        ? "a write needs two copies, and no other in-sync node is reachable. Start another node of the shard and let it catch up. To accept writes with one copy until then, run CLUSTER FAILOVER TAKEOVER on this node"
+        : `only ${obstacle.count} of the ${obstacle.needed} nodes required by cluster-min-in-sync are available. Start another node, or run CONFIG SET cluster-min-in-sync ${obstacle.count} on the running nodes`;
     case "unloaded":
       return "this node lost its master during a full sync, and its files may have writes that no other node has. Restart this node to load them";
     case "priority":

@@ -11,6 +11,7 @@ import {
 } from "../metadata_store/store.ts";
 import { busyLimitMs } from "../bus/node/busy_nodes.ts";
 import type { Server } from "../../server/server.ts";
+import { DOWN } from "./routing.ts";
 import type { ViewTracker } from "./view_tracker.ts";
 import { optionsOf } from "../options.ts";
 import { Replication } from "../../replication/node/replication.ts";
@@ -37,6 +38,8 @@ interface ShardHealth {
   /** Something lasting keeps the shard from electing a master. */
   readonly problem: string | undefined;
   readonly doubtsRecord: boolean;
+  readonly minInSync: number;
+  readonly lacksCopies: boolean;
 }
 
 const CONSEQUENCE =
@@ -124,8 +127,7 @@ export class NodeHealth {
   }
 
   get #isAtMinimum(): boolean {
-    const values = optionsOf(this.#server);
-    return this.#tracker.view.myShard.inSync.length <= values.clusterMinInSync;
+    return this.#tracker.view.myShard.inSync.length <= this.#shard().minInSync;
   }
 
   /** Commands are refused from here on. Why a shard has no leader is for its members to say. */
@@ -138,12 +140,20 @@ export class NodeHealth {
     );
   }
 
+  /** The reply to a command that is refused in an outage. */
+  get outageError(): string {
+    const { lacksCopies, minInSync } = this.#shard();
+    return lacksCopies
+      ? `CLUSTERDOWN Fewer than ${minInSync} nodes of this shard are in sync and reachable. See cluster_shard_problem in INFO`
+      : DOWN;
+  }
+
   get #outageReason(): string {
     if (this.storeState !== "available") {
       return `the in-sync set or the master has to change, but the cluster store is ${this.storeState}`;
     }
-    return this.#isAtMinimum
-      ? "fewer nodes are reachable than cluster-min-in-sync requires"
+    return this.#shard().lacksCopies
+      ? "fewer nodes are in sync and reachable than cluster-min-in-sync requires"
       : "an in-sync node is not responding and has not been removed from the in-sync set";
   }
 

@@ -319,6 +319,16 @@ export class NodeShard {
       (!this.isLeading || place.runner.isInDoubt);
   }
 
+  /** The number of copies that a write needs. */
+  get minInSync(): number {
+    return this.#place?.runner.minInSync ?? 1;
+  }
+
+  /** Whether this node leads, and fewer copies than that can take a write. */
+  get lacksCopies(): boolean {
+    return this.#place?.runner.lacksCopies === true;
+  }
+
   /** Whether it waits for other nodes to confirm the record (R26, R27). */
   get doubtsRecord(): boolean {
     return this.#place?.runner.isInDoubt === true;
@@ -393,14 +403,16 @@ export class NodeShard {
     return Math.max(FAILOVER_MS_MAX, mode === undefined ? 0 : 3 * failoverMs);
   }
 
-  /** Follows `failOver`. Resolves when the leadership has changed, or to the reason why not. */
+  /** Follows `failOver`. Resolves when the leadership has changed or goes on alone, or to the reason why not. */
   failoverOutcome(mode?: "force" | "takeover"): Promise<string | undefined> {
     const { leadingEpoch: before } = this;
     return new Promise((resolve) => {
       const check = (aborted?: string): void => {
         const { leadingEpoch: epoch } = this;
         // A leader in doubt steps down before it takes over.
-        const isDone = epoch !== before && (epoch !== undefined || !mode);
+        const isDone = epoch === before
+          ? mode === "takeover" && this.#executes === "all"
+          : epoch !== undefined || !mode;
         if (!isDone && aborted === undefined) return;
         clearTimeout(timer);
         this.#failoverChecks.delete(check);
@@ -661,7 +673,8 @@ export class NodeShard {
       isStopping: this.#server.lifecycle.isStopping,
       isPersistent: this.#isPersistent,
       failoverMs: values.clusterFailoverTimeout,
-      minInSync: values.clusterMinInSync,
+      minInSync: values.clusterMinInSync ||
+        (values.clusterAcknowledge === "replicas" ? "auto" : 1),
       priority: isUnwilling ? 0 : replicaPriority,
       isDurable: false,
       uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,

@@ -60,8 +60,8 @@ export class Routing {
   slot = NO_SLOT;
   /** Its slots, if there are several that had to be looked at. */
   #slots: readonly number[] = [];
-  /** Nobody of the node's shard has been able to answer for a while. */
-  isDown = false;
+  /** The error while nobody of the node's shard has been able to answer for a while. */
+  downError: string | undefined = undefined;
   /** The error for all commands with keys, while the cluster's state has a newer format. */
   formatError: string | undefined = undefined;
   readonly #server: Server;
@@ -245,7 +245,7 @@ export class Routing {
     if (this.formatError !== undefined) return this.formatError;
     const slot = this.#servedSlot(client, entry);
     if (slot !== NO_SLOT) {
-      if (this.isDown) return DOWN;
+      if (this.downError !== undefined) return this.downError;
       this.#pass(client, slot);
       return undefined;
     }

@@ -61,7 +61,7 @@ export class ServiceHold {
     this.#heldMs = 0;
     if (this.#isOutage) {
       this.#isOutage = false;
-      this.#routing.isDown = false;
+      this.#routing.downError = undefined;
       this.#health.endOutage();
     }
     this.#server.pause.set(mode, "shard");
@@ -83,7 +83,9 @@ export class ServiceHold {
     if (!this.#isOutage && this.#heldMs >= this.#heldMsMax) {
       this.#isOutage = true;
       this.#health.beginOutage(this.#executes !== undefined);
-      this.#routing.isDown = this.#mode === "data";
+      if (this.#mode === "data") {
+        this.#routing.downError = this.#health.outageError;
+      }
       pause.reconsider();
     }
     if (this.#isOutage && this.#mode === "data") {

@@ -197,6 +197,16 @@ export class ShardRunner {
     return this.#member.isInDoubt;
   }
 
+  /** The number of copies that a write needs. */
+  get minInSync(): number {
+    return this.#member.minInSync;
+  }
+
+  /** Whether it leads, and fewer copies than that can take a write. */
+  get lacksCopies(): boolean {
+    return this.#member.lacksCopies;
+  }
+
   /** The logged reason why it neither serves nor replicates, while there is one. */
   get problem(): string | undefined {
     const { obstacle } = this.#member;

@@ -191,7 +191,7 @@ function* ofReplication(view: ClusterView, shard: Shard): Iterable<Finding> {
   // Nodes that all run and need a decision have given better advice themselves.
   const reports = view.reportsOf(shard.nodes);
   if (
-    reports.length === shard.nodes.length &&
+    reports.length === shard.nodes.length && !replicas.some(isSyncing) &&
     reports.some(({ info }) =>
       info.get("cluster_shard_problem").includes("TAKEOVER")
     )

@@ -46,6 +46,11 @@ const CASES = [
   ["min_slaves_good_slaves:0", {}, /too few replicas/],
   [`${REPLICA} slave_read_only:0 min_slaves_good_slaves:0`, {}, null],
   ["cluster_state:fail cluster_slots_ok:16284", {}, /is down \(100 of 16,384/],
+  [
+    "cluster_state:fail cluster_shard_problem:Advice",
+    {},
+    /is down.* Advice\.$/,
+  ],
   ["cluster_state:ok cluster_slots_ok:16284", {}, /^Some writes .* 100 of/],
   ["cluster_state:ok cluster_slots_ok:16284 cluster_slots_pfail:100", {}, null],
   ["paused_actions:write paused_reason:client_pause", {}, /^Writes are paused/],

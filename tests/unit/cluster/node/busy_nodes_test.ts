@@ -230,14 +230,18 @@ Deno.test("a replica's own stall does not delay the replacement of a killed mast
   }));
 
 Deno.test("a failover does not wait for another replica that is busy", () =>
-  withShard(2, "", async (world, master, replica, busy) => {
-    busy.stall();
-    master.kill();
-    const startMs = world.time.nowMs;
-    await timeUntil(world, () => leads(replica));
-    assert.equal(await replica.call("SET", "a", 1), "OK");
-    assertBetween(world.time.nowMs - startMs, 0, 1000);
-  }));
+  withShard(
+    2,
+    "cluster-min-in-sync 1",
+    async (world, master, replica, busy) => {
+      busy.stall();
+      master.kill();
+      const startMs = world.time.nowMs;
+      await timeUntil(world, () => leads(replica));
+      assert.equal(await replica.call("SET", "a", 1), "OK");
+      assertBetween(world.time.nowMs - startMs, 0, 1000);
+    },
+  ));
 
 Deno.test("a shard does not wait for the final save of a replica that shuts down", () =>
   withShard(1, "", async (world, master, replica) => {
