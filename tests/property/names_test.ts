@@ -199,12 +199,10 @@ class Site {
     client.close();
   }
 
-  /** @param hasUsers `aikv-follow` copies none */
-  async assertHasAll(server, tool, hasUsers = true) {
+  async assertHasAll(server, tool) {
     const client = await server.connect();
     const lists = {};
     for (const one of this.cases) {
-      if (!hasUsers && one.reads[0][0] === "ACL") continue;
       const what = `${tool} changed the ${one.kind} ${
         JSON.stringify(one.name)
       }`;
@@ -262,7 +260,7 @@ class Site {
     );
     run.interrupt();
     await this.finish(run);
-    await this.assertHasAll(to, "aikv-follow", false);
+    await this.assertHasAll(to, "aikv-follow");
   }
 }
 

@@ -6,7 +6,9 @@ import { DenoNetwork } from "../../src/platform/deno/network.ts";
 import { makeOpen } from "../../src/tools/common/connecting.ts";
 import { Screen } from "../../src/tools/common/screen.ts";
 import { type Connect, Server } from "../../src/tools/common/server.ts";
-import { EXIT, move, parseOptions } from "../../src/tools/follow/mod.ts";
+import { move } from "../../src/tools/follow/move.ts";
+import { parseOptions } from "../../src/tools/follow/options.ts";
+import { EXIT } from "../../src/tools/follow/parts.ts";
 import { TestCluster } from "../_support/cluster.ts";
 import { repositoryRoot, sleep, startServer } from "../_support/mod.ts";
 import {

@@ -48,7 +48,7 @@ for (
       await to.call("ACL", "SETUSER", "default", rule);
       assert.match(
         await follow(EXIT.checkFailed, "--switch"),
-        /permissions of default/,
+        /user default differs .* commands/,
       );
       const cutover = ["--switch", "--waive", "users"];
       assert.match(
@@ -83,17 +83,37 @@ moveTest(
 );
 
 moveTest(
-  "users that the new server lacks stop the cutover",
+  "a user that the new server has with other rules stops the cutover",
   false,
   async ({ from, to, follow }) => {
-    await from.call("ACL", "SETUSER", "app");
+    await from.call("ACL", "SETUSER", "app", "on", ">old");
+    await to.call("ACL", "SETUSER", "app", "on", ">new");
     await follow(EXIT.done, "--until-synced");
     assert.match(
       await follow(EXIT.checkFailed, "--switch"),
-      /app \(--waive users\)/,
+      /app differs .*ACL DELUSER\. \(--waive users\)/,
     );
-    await to.call("ACL", "SETUSER", "app");
+    await to.call("ACL", "DELUSER", "app");
     await follow(EXIT.done, "--switch");
+    assert.equal(await to.call("AUTH", "app", "old"), "OK");
+  },
+);
+
+moveTest(
+  "a user that the new server cannot save stops every attempt",
+  false,
+  async ({ from, to, follow }) => {
+    await from.call("ACL", "SETUSER", "app");
+    await to.call("ACL", "SETUSER", "default", "-config|rewrite");
+    await from.call("ACL", "SETUSER", "default", "-config|rewrite");
+    for (let attempt = 0; attempt < 2; attempt++) {
+      assert.match(
+        await follow(EXIT.notSwitched, "--switch"),
+        /user app\..*NOPERM.*--waive users/,
+      );
+    }
+    await follow(EXIT.done, "--switch", "--waive", "users");
+    assert((await to.call("ACL", "USERS")).includes("app"));
   },
 );
 
@@ -115,7 +135,7 @@ moveTest(
     const login = ["--from", `redis://admin:secret@${from.host}`];
     assert.match(
       await follow(EXIT.checkFailed, ...login),
-      /no password \(--waive users\)/,
+      /no password.* \(--waive users\)/,
     );
   },
 );
@@ -136,33 +156,30 @@ moveTest(
 for (const isCluster of [false, true]) {
   const side = isCluster ? "cluster" : "server";
   moveTest(
-    `notifications that the new ${side} would not send stop the cutover`,
+    `users and settings reach the new ${side}, also if they change meanwhile, and survive its restart`,
     isCluster,
-    async ({ from, to, follow }) => {
-      await from.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
-      assert.match(
-        await follow(EXIT.checkFailed, "--switch"),
-        /notify-keyspace-events: .*--waive settings/,
-      );
-      const exitCode = isCluster ? EXIT.checkFailed : EXIT.done;
-      assert.doesNotMatch(await follow(exitCode, "--check"), /checks passed/);
-      await to.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
-      assert.match(await follow(EXIT.done, "--check"), /All checks passed/);
-      await follow(EXIT.done, "--switch");
-    },
-  );
-
-  moveTest(
-    `a user that is added during replication stops the cutover to a ${side}`,
-    isCluster,
-    async ({ world, from, start }) => {
+    async ({ world, from, to, start, follow }) => {
+      await from.call("CONFIG", "SET", "timeout", "500");
+      assert.match(await follow(EXIT.done, "--check"), /copied:\n  - timeout/);
+      assert.deepEqual(await to.call("CONFIG", "GET", "timeout"), [
+        "timeout",
+        "0",
+      ]);
       const run = start("--switch");
-      await world.until("it has checked", () => /New: /.test(run.output));
-      await from.call("ACL", "SETUSER", "late");
+      await world.until("it has begun", () => /Copied: /.test(run.output));
+      await from.call("ACL", "SETUSER", "late", "on", ">secret");
+      await from.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
       await world.until("it has ended", () => run.exitCode !== undefined);
-      assert.equal(run.exitCode, EXIT.notSwitched, run.output);
-      assert.match(run.output, /late \(--waive users\)/);
-      assert.equal(await from.call("SET", "k", "v"), "OK");
+      assert.equal(run.exitCode, EXIT.done, run.output);
+      to.kill();
+      await to.start();
+      for (const name of ["timeout", "notify-keyspace-events"]) {
+        assert.deepEqual(
+          await to.call("CONFIG", "GET", name),
+          await from.call("CONFIG", "GET", name),
+        );
+      }
+      assert.equal(await to.call("AUTH", "late", "secret"), "OK");
     },
   );
 }
@@ -172,16 +189,16 @@ moveTest(
   true,
   async ({ world, from, to, start, follow }) => {
     await from.call("ACL", "SETUSER", "app");
+    await to.call("ACL", "SETUSER", "app", "on");
     const run = start();
     await world.until("it is in sync", () => /In sync/.test(run.output));
     assert.doesNotMatch(run.output, /safe to switch/);
     assert.match(
       await follow(EXIT.checkFailed, "--switch"),
-      /app \(--waive users\)/,
+      /app differs .*\(--waive users\)/,
     );
-    await to.call("ACL", "SETUSER", "app");
-    await follow(EXIT.done, "--switch", "--check");
+    await follow(EXIT.done, "--switch", "--check", "--waive", "users");
     assert.equal(await from.call("SET", "k", "v"), "OK");
-    await follow(EXIT.done, "--switch");
+    await follow(EXIT.done, "--switch", "--waive", "users");
   },
 );

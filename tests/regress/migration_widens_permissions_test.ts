@@ -2,12 +2,12 @@
 
 import { strict as assert } from "node:assert";
 import { COMMAND_TABLE } from "../../src/composition/mod.ts";
-import { checkPermissions } from "../../src/tools/follow/permissions.ts";
+import { translatedRules } from "../../src/tools/follow/permissions.ts";
 import { latestTest, startLatest } from "../_support/latest.ts";
 import { startServer } from "../_support/mod.ts";
 import { follow } from "../e2e/_moving.ts";
 
-Deno.test("the check names the rules that keep a user's access to search commands", () => {
+Deno.test("a copy gets the rules that keep a user's access to search commands", () => {
   const redis = new Map([
     ["ft.alter", ["@search"]],
     ["ft.create", ["@search"]],
@@ -22,15 +22,25 @@ Deno.test("the check names the rules that keep a user's access to search command
   ]));
   for (
     const [rules, expected] of [
-      ["-@all +@read +@write -@dangerous", "-ft.alter -ft.create -ft.info"],
-      ["+@all -@write", "+ft.alter +ft.create"],
-      ["-@all (~a -@all +@write -ft.alter)", "-ft.create"],
+      [
+        "-@all +@read +@write -@dangerous",
+        "-@all +@read +@write -@dangerous -ft.alter -ft.create -ft.info",
+      ],
+      ["+@all -@write", "+@all -@write +ft.alter +ft.create"],
+      [
+        "-@all (~a -@all +@write -ft.alter)",
+        "-@all (~a -@all +@write -ft.alter -ft.create)",
+      ],
       ["-@all +@write +@search", undefined],
       ["+@all", undefined],
+      ["alldbs +@all -graph.query -@graph", "+@all"],
     ]
   ) {
-    const [found] = checkPermissions([`user app on ~* ${rules}`], redis, aikv);
-    assert.equal(found?.text.split(": ")[1], expected, rules);
+    const user = rules.split(" (").map((one) =>
+      one.replace(")", "").split(" ")
+    );
+    const added = translatedRules(user, redis, aikv).join(" ");
+    assert.equal(added, `reset ${expected ?? rules}`);
   }
 });
 
@@ -42,9 +52,9 @@ latestTest(
       "redis",
       "--user app on +@write".split(" "),
     );
-    await using aikv = await startServer();
+    await using aikv = await startServer({ config: "user app on +@write" });
     const { code, text } = await follow(old, aikv, "--check");
     assert.equal(code, 0, text);
-    assert.match(text, /permissions of app, add these rules there: .*-vadd/);
+    assert.match(text, /user app, with the added rules .*-vadd/);
   },
 );

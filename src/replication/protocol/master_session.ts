@@ -77,7 +77,7 @@ export type SyncAnswer =
   | { readonly kind: "continue"; readonly id: string | undefined }
   /** Not now. */
   | { readonly kind: "later" }
-  | { readonly kind: "refused" };
+  | { readonly kind: "refused"; readonly reply: string };
 
 const CAPABILITIES = ["eof", "psync2"];
 /** A master that has no users yet, or wants a password first, answers so to PING. */
@@ -314,6 +314,6 @@ export class MasterSession {
         `The master refused PSYNC (reply: ${line})`,
       );
     } else log.warning(`Unexpected reply to PSYNC from master: ${line}`);
-    return { kind: "refused" };
+    return { kind: "refused", reply: line };
   }
 }

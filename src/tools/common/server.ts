@@ -14,7 +14,7 @@ import {
 import { TOOL_NAME } from "../../cluster/sentinel/cluster_view_names.ts";
 import { withOwnKeyspace } from "../../cluster/topology/keyspace_counts.ts";
 import { OWN_NAMES_CAPABILITY } from "../../replication/protocol/mod.ts";
-import { addressText, type Endpoint } from "./address.ts";
+import { type Address, addressText, type Endpoint } from "./address.ts";
 
 /** A connection to a server, as `RespClient` is one. */
 export interface Connection {
@@ -165,6 +165,12 @@ export class Info {
   /** The numbers of the databases that have keys. */
   get databases(): number[] {
     return this.lines(/^db(\d+):/gm).map(([, db]) => Number(db));
+  }
+
+  /** The addresses of a master's replicas. A tool that reads the stream has no port, and is left out. */
+  get replicas(): Address[] {
+    return this.lines(/^slave\d+:ip=([^,]+),port=([1-9]\d*)/gm)
+      .map(([, host, port]) => ({ host, port: Number(port) }));
   }
 
   /** Keys of all databases. */
@@ -382,13 +388,6 @@ export class Server {
       ifRefused([]),
     );
     return new Map(Object.entries(recordOf(reply)));
-  }
-
-  /** Users as `ACL LIST` has them; none where the server does not tell. */
-  async users(): Promise<readonly ByteString[]> {
-    return byteStringsOf(
-      await this.callIdempotent("ACL", "LIST").catch(ifRefused([])),
-    );
   }
 }
 

@@ -5,7 +5,7 @@ import { type Address, isLoopback } from "../common/address.ts";
 import type { Info } from "../common/server.ts";
 import { count, megabytes } from "../common/words.ts";
 import { checkDatatypes, checkStreamLink } from "./datatypes.ts";
-import type { ServerFacts } from "./facts.ts";
+import type { BriefFacts, ServerFacts } from "./facts.ts";
 import {
   type Finding,
   type Found,
@@ -18,7 +18,7 @@ import { checkDocuments } from "./json_format.ts";
 import { checkModules } from "./modules.ts";
 import type { MovingOptions } from "./options.ts";
 import { checkUsers } from "./permissions.ts";
-import { checkSettings } from "./settings.ts";
+import { checkSettings, checkUncopied } from "./settings.ts";
 
 /** Results of all checks, the gravest first. */
 export function check(
@@ -109,12 +109,6 @@ function checkRoles(
   { settings }: ServerFacts,
   options: MovingOptions,
 ): Found {
-  if (from.number("cluster_enabled")) {
-    return stop(
-      "The old server is a cluster node, which a standalone server cannot replace. " +
-        "Start the new server with --cluster-enabled yes and assign it all slots: CLUSTER ADDSLOTSRANGE 0 16383.",
-    );
-  }
   const found: Finding[] = [];
   if (from.get("role") === "slave") {
     const master = `${from.get("master_host")}:${from.get("master_port")}`;
@@ -237,6 +231,11 @@ export function checkData(from: Info, to: Info): Found {
   return found;
 }
 
+/** Data that the new server would refuse, convert or drop. */
+export function checkDataKinds(from: BriefFacts, to: BriefFacts): Found {
+  return [...checkDocuments(from, to), ...checkDatatypes(from, to)];
+}
+
 /** The checks that are repeated before the cutover, since their subjects change during replication. */
 export function checkCutover(
   from: ServerFacts,
@@ -244,9 +243,9 @@ export function checkCutover(
   options: MovingOptions,
 ): Found {
   return [
-    ...checkDocuments(from, to),
-    ...checkDatatypes(from, to),
+    ...checkDataKinds(from, to),
     ...checkUsers(from, to, options),
     ...checkSettings(from, to),
+    ...checkUncopied(from, to),
   ];
 }

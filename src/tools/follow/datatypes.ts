@@ -6,7 +6,7 @@ import type { RdbForm } from "../../replication/protocol/mod.ts";
 import { DATA_TYPES } from "../../types/registry.ts";
 import type { Info } from "../common/server.ts";
 import { count } from "../common/words.ts";
-import type { ServerFacts } from "./facts.ts";
+import type { BriefFacts, ServerFacts } from "./facts.ts";
 import { type Found, loss, note, risk, stop } from "./finding.ts";
 import { modulesOf } from "./modules.ts";
 
@@ -110,8 +110,8 @@ function namesOf(types: readonly Datatype[]): string {
 
 /** Data of the old server that the new one has no place for. */
 export function checkDatatypes(
-  { info: from }: ServerFacts,
-  { info: to }: ServerFacts,
+  { info: from }: BriefFacts,
+  { info: to }: BriefFacts,
 ): Found {
   return lackedBy(to).flatMap(({ amountOf, remedy }): Found => {
     const amount = amountOf(from);

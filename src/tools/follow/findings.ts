@@ -9,7 +9,8 @@ const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
   stop: "Errors:",
   risk: "Warnings (use --waive to ignore one, or --force to ignore all):",
   loss: "Data that the new server will convert or drop:",
-  copy: "Users and settings are not replicated. These differ:",
+  differs: "Users and settings that differ, and are not copied:",
+  copy: "Users and settings that will be copied:",
   note: "Notes:",
 };
 
@@ -19,7 +20,8 @@ function lineOf({ text, risk }: Finding, options: MovingOptions): string {
   return `  - ${text} (${hint})`;
 }
 
-function obstacles(findings: Found, options: MovingOptions): Found {
+/** The findings that are not waived. */
+export function obstacles(findings: Found, options: MovingOptions): Found {
   return findings.filter(({ kind, risk }) =>
     kind === "stop" || risk !== undefined && !options.waived.has(risk)
   );

@@ -1,7 +1,13 @@
 /** Whether the search indexes of the old side have reached the new one. */
 
 import { toText } from "../../base/byte_string.ts";
-import { byteStringsOf, type Server, ServerError } from "../common/server.ts";
+import { definitionsOf } from "../common/cluster/definitions.ts";
+import {
+  byteStringsOf,
+  ifRefused,
+  type Server,
+  ServerError,
+} from "../common/server.ts";
 import type { ServerFacts } from "./facts.ts";
 import { modulesOf } from "./modules.ts";
 import type { MovingOptions } from "./options.ts";
@@ -13,6 +19,12 @@ export const SKIP_OPTION = "rdb-skip-unsupported-module-data";
 /** An index that has just been created needs a moment to arrive. */
 const TRIES_MAX = 10;
 const RETRY_MS = 500;
+/** The other kinds of definitions, by their commands, and the commands that show whether a Redis has one. */
+const PROBES: Readonly<Record<string, [noun: string, probe: string]>> = {
+  "FT.ALIASADD": ["the alias", "FT.INFO"],
+  "FT.DICTADD": ["the dictionary", "FT.DICTDUMP"],
+  "FT.SYNUPDATE": ["the synonyms of", "FT.SYNDUMP"],
+};
 
 /** Whether the operator has accepted the loss of module data that the new server would refuse. */
 export function needsSkipOption(
@@ -64,7 +76,20 @@ export async function compareIndexes(
 async function missingIndexes(from: Server, to: Server): Promise<string[]> {
   const wanted = await indexesOf(from);
   const present = new Set(wanted.length === 0 ? [] : await indexesOf(to));
-  return wanted.filter((name) => !present.has(name));
+  const missing = new Set(wanted.filter((name) => !present.has(name)));
+  if (!(await from.info()).isAikv || (await to.info()).isAikv) {
+    return [...missing];
+  }
+  const definitions = await from.retry(() => definitionsOf(from)) ?? [];
+  for (const [command, name] of definitions) {
+    if (!(command in PROBES)) continue;
+    const [noun, probe] = PROBES[command];
+    const reply = await to.callIdempotent(probe, name).catch(ifRefused([]));
+    if (Array.isArray(reply) && reply.length === 0) {
+      missing.add(`${noun} ${name}`);
+    }
+  }
+  return [...missing];
 }
 
 async function indexesOf(server: Server): Promise<readonly string[]> {

@@ -5,7 +5,7 @@
 
 import type { Server } from "../common/server.ts";
 import { count } from "../common/words.ts";
-import type { ServerFacts } from "./facts.ts";
+import type { BriefFacts } from "./facts.ts";
 import { type Found, loss, note, stop } from "./finding.ts";
 
 const SETTING = "json-export-format";
@@ -15,15 +15,15 @@ export const MODULE_SETTING = `${SETTING} ${MODULE_FORMAT}`;
 const JSON_MODULE = /^module:name=(ReJSON|json),/gm;
 
 /** Whether `source` is an AiKv that can write documents for the module of `reader`. */
-function canKeepDocuments(source: ServerFacts, reader: ServerFacts): boolean {
+function canKeepDocuments(source: BriefFacts, reader: BriefFacts): boolean {
   return source.settings.has(SETTING) && !reader.info.isAikv &&
     reader.info.lines(JSON_MODULE).length > 0;
 }
 
 /** Whether `source` can do so, and is not set to yet. */
 export function needsModuleFormat(
-  source: ServerFacts,
-  reader: ServerFacts,
+  source: BriefFacts,
+  reader: BriefFacts,
 ): boolean {
   return canKeepDocuments(source, reader) &&
     source.settings.get(SETTING) !== MODULE_FORMAT;
@@ -35,7 +35,7 @@ export async function useModuleFormat(server: Server): Promise<void> {
 }
 
 /** Findings about the documents of an old server that is an AiKv, if the new one is not. */
-export function checkDocuments(aikv: ServerFacts, redis: ServerFacts): Found {
+export function checkDocuments(aikv: BriefFacts, redis: BriefFacts): Found {
   if (!aikv.info.isAikv || redis.info.isAikv) return [];
   if (needsModuleFormat(aikv, redis)) {
     return note(

@@ -66,8 +66,7 @@ export function addressOfNew(
   { from, to }: MovingOptions,
 ): Address | undefined {
   if (!isLoopback(to.host) || isLoopback(from.host)) return to;
-  const found = fromInfo.lines(/^slave\d+:ip=([^,]+),port=(\d+)/gm)
-    .map(([, host, port]) => ({ host, port: Number(port) }))
+  const found = fromInfo.replicas
     .filter(({ port }) => [to.port, toInfo.number("tcp_port")].includes(port));
   return found.length === 1 ? found[0] : undefined;
 }

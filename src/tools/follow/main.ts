@@ -10,7 +10,9 @@ import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { makeConnect, makeOpen, settleLogin } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
-import { EXIT, move, parseOptions, USAGE } from "./mod.ts";
+import { move } from "./move.ts";
+import { parseOptions, USAGE } from "./options.ts";
+import { EXIT } from "./parts.ts";
 
 /** Runs `aikv-follow` with these arguments, and exits. */
 export async function runFollow(

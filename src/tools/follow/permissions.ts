@@ -1,190 +1,215 @@
 /** Compares the ACL users of two servers, which replication does not copy. */
 
 import { type ByteString, lowerCase, toText } from "../../base/byte_string.ts";
-import type { RespReply } from "../../base/resp/client.ts";
-import {
-  byteStringOf,
-  byteStringsOf,
-  ifRefused,
-  type Server,
-} from "../common/server.ts";
-import { atCutover, type Finding, type Found } from "./finding.ts";
+import type { Categories, ServerFacts } from "./facts.ts";
+import { atCutover, difference, fixable, type Found } from "./finding.ts";
 import type { MovingOptions } from "./options.ts";
 
-/** The ACL categories of a server's commands and subcommands, by their names in lower case. */
-export type Categories = ReadonlyMap<string, readonly string[]>;
+/** The rules of a user by selector, the root first. */
+type Selectors = readonly (readonly ByteString[])[];
 
-/** What a server reports of its access control. */
-export interface AccessFacts {
-  /** Lines of `ACL LIST`; none if the server refuses it. */
-  readonly users: readonly ByteString[];
-  readonly categories?: Categories | undefined;
-  /** By their names; none if the server refuses `CONFIG GET`. */
-  readonly settings: ReadonlyMap<string, ByteString>;
-}
-
-/** The line of `ACL LIST` for a default user that is disabled or has a password. */
-const LOCKED_DEFAULT_USER = /^user default (off|.* #[\da-f]{64})( |$)/;
 /** A rule about keys, channels or databases. */
-const SCOPE_RULE = /^(?:[~%&]|db=)/;
+const SCOPE_RULE = /^(?:[~%&]|db=|resetdbs$)/;
+const COMMAND_RULE = /^[+-]/;
+const PASSWORD_RULE = /^(?:#|nopass$)/;
 
-function arrayOf(reply: RespReply): readonly RespReply[] {
-  return Array.isArray(reply) ? reply : [];
-}
-
-/** Returns none if the server refuses `COMMAND`. */
-export async function categoriesOf(server: Server): Promise<Categories> {
-  const entriesOf = (command: RespReply): [string, string[]][] => {
-    const [name, , , , , , names = [], , , subcommands = []] = arrayOf(command);
-    return arrayOf(subcommands).length > 0
-      ? arrayOf(subcommands).flatMap(entriesOf)
-      : [[lowerCase(byteStringOf(name)), byteStringsOf(names)]];
-  };
-  const reply = await server.callIdempotent("COMMAND").catch(ifRefused([]));
-  return new Map(arrayOf(reply).flatMap(entriesOf));
-}
-
-function nameOf(line: ByteString): ByteString {
-  return line.split(" ")[1];
-}
-
-/** The rules in a line of `ACL LIST`, by selector. */
-function selectorsOf(line: ByteString): string[][] {
-  return line.split(" ").slice(2).join(" ").split(" (")
-    .map((text, index) => (index === 0 ? text : text.slice(0, -1)).split(" "));
+/** The users in the lines of `ACL LIST`, by name. */
+function usersOf({ users }: ServerFacts): Map<ByteString, Selectors> {
+  return new Map(users.map((line) => {
+    const [, name, ...rules] = line.split(" ");
+    const selectors = rules.join(" ").split(" (")
+      .map((text, at) => (at === 0 ? text : text.slice(0, -1)).split(" "));
+    return [name, selectors];
+  }));
 }
 
 /** Whether the last rule about a command allows it, in any selector. */
 function allows(
-  selectors: readonly string[][],
+  selectors: Selectors,
   command: string,
   categories: readonly string[],
 ): boolean {
   const names = ["@all", command, command.split("|")[0], ...categories];
   return selectors.some((rules) =>
     rules.findLast((rule) =>
-      /^[+-]/.test(rule) && names.includes(lowerCase(rule.slice(1)))
+      COMMAND_RULE.test(rule) && names.includes(lowerCase(rule.slice(1)))
     )?.[0] === "+"
   );
 }
 
-/** The commands of both servers that only one of two lines allows, as the rules that the copy needs. */
+/** The commands of both servers that only one of two users may run, as the rules that the copy needs. */
 function missingRules(
-  line: ByteString,
-  copy: ByteString,
+  user: Selectors,
+  copy: Selectors,
   from: Categories,
   to: Categories,
 ): string[] {
-  const [old, fresh] = [line, copy].map(selectorsOf);
   return [...from.keys()].filter((name) => to.has(name)).sort().flatMap(
     (name) => {
-      const before = allows(old, name, from.get(name)!);
-      const after = allows(fresh, name, to.get(name)!);
+      const before = allows(user, name, from.get(name)!);
+      const after = allows(copy, name, to.get(name)!);
       return before === after ? [] : `${before ? "+" : "-"}${name}`;
     },
   );
 }
 
-/**
- * Finds the users who may run other commands on the new server, because their rules or the
- * commands' categories differ.
- *
- * @param users the old server's lines of `ACL LIST`
- * @param copies those of the new server
- */
-export function checkPermissions(
-  users: readonly string[],
-  from: Categories = new Map(),
-  to: Categories = new Map(),
-  copies: readonly string[] = [],
-): Found {
-  const byRules = Map.groupBy(users, (line) => {
-    const copy = copies.find((one) => nameOf(one) === nameOf(line)) ?? line;
-    return missingRules(line, copy, from, to).join(" ");
+/** The arguments of `ACL SETUSER` that allow the same commands on a server with other commands and categories. */
+export function translatedRules(
+  user: Selectors,
+  from: Categories,
+  to: Categories,
+): ByteString[] {
+  const known = new Set(
+    [...to].flatMap(([name, of]) => [name, name.split("|")[0], ...of]),
+  ).add("@all");
+  const isKept = (rule: ByteString): boolean => {
+    // Only Valkey and AiKv know this rule, which `reset` implies.
+    if (!COMMAND_RULE.test(rule)) return rule !== "alldbs";
+    const name = lowerCase(rule.slice(1));
+    return to.size === 0 || known.has(name) || to.has(name.split("|")[0]);
+  };
+  const [root, ...others] = user.map((rules) => {
+    const kept = rules.filter(isKept);
+    return [...kept, ...missingRules([rules], [kept], from, to)];
   });
-  byRules.delete("");
-  return [...byRules].flatMap(([rules, lines]) =>
-    atCutover(
-      "users",
-      `The new server allows other commands. To keep the permissions of ${
-        toText(lines.map(nameOf).join(", "))
-      }, add these rules there: ${rules}`,
-    )
-  );
+  return ["reset", ...root, ...others.map((rules) => `(${rules.join(" ")})`)];
 }
 
-/**
- * What differs between a user and its copy, other than commands.
- *
- * @param isLogin the operator has authenticated as the copy, and so knows its password
- */
-function differencesOf(
-  line: ByteString,
-  copy: ByteString,
-  isLogin: boolean,
-): string[] {
-  const [old, fresh] = [line, copy].map(selectorsOf);
-  const scopeOf = (selectors: string[][]) =>
-    selectors.map((rules) =>
-      rules.filter((rule) => SCOPE_RULE.test(rule)).sort().join(" ")
-    ).sort().join("\n");
-  const isToggled = old[0].includes("on") !== fresh[0].includes("on");
-  const lacksPassword = old[0].some((rule) =>
-    /^(?:#|nopass$)/.test(rule) && !fresh[0].includes(rule)
-  );
-  const hasOtherPasswords = lacksPassword &&
-    (!isLogin || fresh[0].includes("nopass"));
-  return [
-    ...isToggled ? ["state (on or off)"] : [],
-    ...hasOtherPasswords ? ["passwords"] : [],
-    ...scopeOf(old) !== scopeOf(fresh) ? ["keys, channels or databases"] : [],
-  ];
+function lacksPassword([root]: Selectors, [other]: Selectors): boolean {
+  return root.some((rule) => PASSWORD_RULE.test(rule) && !other.includes(rule));
 }
 
-function hasPassword({ settings, users }: AccessFacts): boolean {
-  return (settings.get("requirepass") ?? "") !== "" ||
-    users.some((line) => LOCKED_DEFAULT_USER.test(line));
+function scopeOf(user: Selectors): string {
+  return user.map((rules) =>
+    rules.filter((rule) => SCOPE_RULE.test(rule)).sort().join(" ")
+  ).sort().join("\n");
 }
 
-/** Reports the users that the new server lacks, or has with other rules. */
+function hasPassword(facts: ServerFacts): boolean {
+  const [root = ["nopass"]] = usersOf(facts).get("default") ?? [];
+  return (facts.settings.get("requirepass") ?? "") !== "" ||
+    root.some((rule) => rule === "off" || rule.startsWith("#"));
+}
+
+/** In a rollback, what only the new server allows has probably been revoked since the migration. */
+function isRollback(from: ServerFacts, to: ServerFacts): boolean {
+  return from.info.isAikv && !to.info.isAikv;
+}
+
+/** Reports the users that differ, with the commands that copy them. */
 export function checkUsers(
-  from: AccessFacts,
-  to: AccessFacts,
+  from: ServerFacts,
+  to: ServerFacts,
   options: MovingOptions,
 ): Found {
-  const found: Finding[] = [];
-  const copies = new Map(to.users.map((line) => [nameOf(line), line]));
-  const missing = from.users.map(nameOf).filter((name) => !copies.has(name));
+  const isKnown = to.settings.size + to.users.length > 0;
+  // Replication itself would expose the data, so this does not wait for the cutover.
+  const exposure: Found = hasPassword(from) && isKnown && !hasPassword(to)
+    ? [{
+      kind: "differs",
+      text: "The new server has no password. Give it one with requirepass.",
+      risk: "users",
+    }]
+    : [];
   if (from.users.length === 0 || to.users.length === 0) {
     const side = from.users.length === 0 ? "old" : "new";
     const text =
-      `The ${side} server refuses ACL LIST, so compare the users yourself.`;
-    found.push(...atCutover("users", text));
-  } else if (missing.length > 0) {
-    const names = toText(missing.join(", "));
-    const text = `ACL users missing on the new server: ${names}`;
-    found.push(...atCutover("users", text));
+      `The ${side} server refuses ACL LIST, so no users are copied. Create them on the new one yourself.`;
+    return [...exposure, ...atCutover("users", text)];
   }
-  for (const line of from.users) {
-    const name = nameOf(line);
-    const isLogin = name === (options.to.user || "default");
-    const differences = differencesOf(line, copies.get(name) ?? line, isLogin);
-    if (differences.length === 0) continue;
-    found.push(...atCutover(
-      "users",
-      `The ACL user ${toText(name)} differs on the new server in its ${
-        differences.join("; ")
-      }. Compare ACL LIST.`,
-    ));
+  const [users, copies] = [usersOf(from), usersOf(to)];
+  const login = options.to.user || "default";
+  const others = [...copies.keys()]
+    .filter((name) => !users.has(name) && name !== login);
+  const text = `Only the new server has the ACL users ${
+    toText(others.join(", "))
+  }.`;
+  return [
+    ...exposure,
+    ...[...users].flatMap(([name, user]) =>
+      copies.has(name)
+        ? checkCopy(name, user, copies.get(name)!, name === login, from, to)
+        : checkMissing(name, user, from, to)
+    ),
+    ...others.length === 0
+      ? []
+      : isRollback(from, to)
+      ? atCutover("users", `${text} Remove them with ACL DELUSER.`)
+      : difference(text),
+  ];
+}
+
+function copying(
+  text: string,
+  name: ByteString,
+  user: Selectors,
+  from: ServerFacts,
+  to: ServerFacts,
+): Found {
+  const rules = translatedRules(user, from.categories, to.categories);
+  return fixable("users", text, ["ACL", "SETUSER", name, ...rules], to);
+}
+
+function checkMissing(
+  name: ByteString,
+  user: Selectors,
+  from: ServerFacts,
+  to: ServerFacts,
+): Found {
+  const text = `The ACL user ${toText(name)}`;
+  const isOpen = user[0].includes("on") && user[0].includes("nopass");
+  const obstacle = isOpen && hasPassword(to)
+    ? "has no password, and would open the new server to everybody"
+    : from.categories.size === 0 || to.categories.size === 0
+    ? "might gain permissions, because a server refuses COMMAND"
+    : undefined;
+  return obstacle === undefined
+    ? copying(text, name, user, from, to)
+    : atCutover("users", `${text} ${obstacle}. Create it there yourself.`);
+}
+
+/**
+ * A user that the new server has is never overwritten, except to make equal rules mean the same.
+ *
+ * @param isLogin the operator has authenticated as the copy, and so knows its password
+ */
+function checkCopy(
+  name: ByteString,
+  user: Selectors,
+  copy: Selectors,
+  isLogin: boolean,
+  from: ServerFacts,
+  to: ServerFacts,
+): Found {
+  const subject = `The ACL user ${toText(name)}`;
+  const hasOtherPasswords = lacksPassword(user, copy) ||
+    isRollback(from, to) && lacksPassword(copy, user);
+  const mayDiffer = isLogin && !copy[0].includes("nopass");
+  const differences = [
+    user[0].includes("on") !== copy[0].includes("on") && "state (on or off)",
+    hasOtherPasswords && !mayDiffer && "passwords",
+    scopeOf(user) !== scopeOf(copy) && "keys, channels or databases",
+  ].filter((one) => one !== false);
+  const { categories } = from;
+  const rules = missingRules(user, copy, categories, to.categories).join(" ");
+  if (rules !== "") {
+    const isAlike = differences.length === 0 && !isLogin &&
+      missingRules(user, copy, categories, categories).length === 0;
+    const text = `${subject}, with the added rules ${rules}`;
+    if (isAlike) return copying(text, name, copy, from, to);
+    differences.push(`commands (it lacks the rules ${rules})`);
   }
-  found.push(
-    ...checkPermissions(from.users, from.categories, to.categories, to.users),
+  if (differences.length === 0) {
+    const text = `${subject} keeps its own password on the new server.`;
+    return hasOtherPasswords ? difference(`${text} Clients need it.`) : [];
+  }
+  const remedy = isLogin || name === "default"
+    ? "Change it there with ACL SETUSER."
+    : "To have it copied, remove it there with ACL DELUSER.";
+  return atCutover(
+    "users",
+    `${subject} differs on the new server in its ${
+      differences.join("; ")
+    }. ${remedy}`,
   );
-  const isKnown = to.settings.size + to.users.length > 0;
-  if (hasPassword(from) && isKnown && !hasPassword(to)) {
-    // Replication itself would expose the data, so this does not wait for the cutover.
-    const text = "requirepass: the new server has no password";
-    found.push({ kind: "copy", text, risk: "users" });
-  }
-  return found;
 }

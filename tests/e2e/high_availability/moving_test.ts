@@ -4,17 +4,20 @@ import { Writers } from "./_writers.ts";
 
 siteTest(
   ["redis-server", "redis-sentinel"],
-  "applications move from a running Sentinel set without a change, and lose no write",
+  "applications move from a running Sentinel set and back without a change, and lose no write",
   async (site) => {
     const { first } = site;
     const [master] = first;
-    for (const machine of first) {
+    const startRedis = (machine) => {
       const role = machine === master
         ? ""
         : `--replicaof ${master.address} 6379`;
       machine.start(
         `exec redis-server --requirepass ${PASSWORD} --masterauth ${PASSWORD} --repl-diskless-sync-delay 0 ${role}`,
       );
+    };
+    for (const machine of first) {
+      startRedis(machine);
       await Deno.writeTextFile(
         `${machine.directory}/sentinel.conf`,
         `sentinel monitor mymaster ${master.address} 6379 2\nsentinel auth-pass mymaster ${PASSWORD}\n`,
@@ -47,5 +50,20 @@ siteTest(
     );
     await writers.goOn();
     await writers.verify(master, 7379);
+
+    first.forEach(startRedis);
+    await master.until(`${CLI} PING`, /PONG/);
+    const back = await master.run(
+      `${variables}\nexport REDISCLI_AUTH=${PASSWORD}\n${
+        manual("--replace --switch")
+      }`,
+    );
+    assert.equal(back.code, 0, back.text);
+    await Promise.all(first.map((machine) => machine.stop()));
+    for (const machine of first) {
+      machine.start("exec redis-sentinel sentinel.conf");
+    }
+    await writers.goOn();
+    await writers.verify(master);
   },
 );

@@ -176,6 +176,7 @@ export const NOTES = {
   }],
   "docs/operating/high-availability.md": [
     ...["serve", "serve", "aikv-follow", "26379 SHUTDOWN", "--switch"],
+    ...["appendonly", "--replace --switch"],
     ...["--replace", "take-over"],
   ].map((at) => ({ at, exempt: "tests/e2e/high_availability runs it" })),
   "docs/operating/install.md": [

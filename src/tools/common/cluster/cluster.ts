@@ -79,6 +79,11 @@ export class Cluster {
     return this.nodes.some(({ id }) => id === SINGLE);
   }
 
+  /** Its kind, for messages. */
+  get noun(): string {
+    return this.isSingle ? "server" : "cluster";
+  }
+
   /** The cluster as `refresh` has found it last. */
   get map(): ClusterMap {
     return this.#map!;

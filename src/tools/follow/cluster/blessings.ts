@@ -7,17 +7,12 @@ import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   byteStringOf,
   byteStringsOf,
-  type Info,
   type Server,
   ServerError,
 } from "../../common/server.ts";
-import { sumOf } from "./facts.ts";
+import { briefFactsOf } from "./facts.ts";
 
 const SCAN_COUNT = "1000";
-
-async function infoOf(cluster: Cluster): Promise<Info> {
-  return sumOf(await cluster.tellMasters((one) => one.infoWithDatatypes()));
-}
 
 async function blessedKeysOf(
   server: Server,
@@ -43,7 +38,9 @@ async function blessedKeysOf(
 
 /** Gives an AiKv the flags of a source that takes no writes, if it has fewer. Rejects with `ServerError`. */
 export async function copyBlessings(from: Cluster, to: Cluster): Promise<void> {
-  const [old, fresh] = await Promise.all([from, to].map(infoOf));
+  const [{ info: old }, { info: fresh }] = await Promise.all(
+    [from, to].map(briefFactsOf),
+  );
   if (
     !fresh.isAikv || fresh.number("blessed_keys") >= old.number("blessed_keys")
   ) return;

@@ -30,7 +30,7 @@ export function checkClusters(
       finding.risk === "settings" ? { ...finding, canWait: false } : finding
     ),
   ];
-  return gravestFirst(found.map(ofCluster));
+  return gravestFirst(found.map((one) => reworded(one, from, to)));
 }
 
 /** `checkCutover` for every master, since each node of Redis has its own users and settings. */
@@ -43,12 +43,22 @@ export function checkClusterCutover(
     ...from.masters.map((old) => [{ ...old, info: from.info }, to]),
     ...to.masters.map((fresh) => [from, { ...fresh, info: to.info }]),
   ].flatMap(([old, fresh]) => checkCutover(old, fresh, options));
-  return [...new Map(found.map((one) => [one.text, ofCluster(one)])).values()];
+  const unique = new Map(found.map((one) => [one.text, one])).values();
+  return [...checkDatabases(from, to), ...unique]
+    .map((one) => reworded(one, from, to));
 }
 
-/** Some checks are those of single servers. */
-function ofCluster(finding: Finding): Finding {
-  const text = finding.text.replace(/\b(old|new) server/g, "$1 cluster");
+/** The checks call both sides servers. */
+function reworded(
+  finding: Finding,
+  from: ClusterFacts,
+  to: ClusterFacts,
+): Finding {
+  const text = finding.text.replace(
+    /\b(old|new) server/g,
+    (all, side) =>
+      (side === "old" ? from : to).isSingle ? all : `${side} cluster`,
+  );
   return { ...finding, text };
 }
 
@@ -74,7 +84,7 @@ function checkCommands(from: ClusterFacts, to: ClusterFacts): Found {
     [name, { refusals }],
   ) =>
     [...refusals].flatMap(([command, reason]) =>
-      stop(`The ${name} cluster does not allow ${command} ("${reason}").`)
+      stop(`The ${name} server does not allow ${command} ("${reason}").`)
     )
   );
 }
@@ -93,8 +103,12 @@ function checkVersions(from: ClusterFacts, to: ClusterFacts): Found {
       `${fresh.product} cannot read the data of ${old.product}, which is newer.`,
     );
   }
+  return [];
+}
+
+function checkDatabases(from: ClusterFacts, to: ClusterFacts): Found {
   const highest = highestDatabase(from.info);
   return highest < databasesOf(to) ? [] : stop(
-    `The old cluster has keys in database ${highest}, which the new one does not have.`,
+    `The old server has keys in database ${highest}, which the new one does not have.`,
   );
 }

@@ -68,6 +68,8 @@ export class ClusterCopy {
   #crash: unknown = undefined;
   /** The latest reason why something does not get on by itself. */
   problem: string | undefined = undefined;
+  /** The target has taken the source's place. */
+  isSwitched = false;
 
   private constructor(options: CopyOptions, kinds: CommandKinds) {
     this.#options = options;
@@ -92,6 +94,7 @@ export class ClusterCopy {
       },
       target: this.target,
 
+      isTargetSingle: to.isSingle,
       emptyTarget: from.isSingle ? () => emptied(to) : undefined,
       databases: new Set(
         Array.from({ length: options.highestDatabase + 1 }, (_, db) => db),

@@ -3,15 +3,15 @@
 import { DATA_TYPES } from "../../../types/registry.ts";
 import { Info } from "../../common/server.ts";
 import { count, megabytes } from "../../common/words.ts";
-import type { ServerFacts } from "../facts.ts";
-import { categoriesOf } from "../permissions.ts";
+import { type BriefFacts, factsOf, type ServerFacts } from "../facts.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import { unfenced } from "./fence.ts";
 
-/** The masters as if they were one server, with the users and settings of the first. */
+/** The masters as if they were one server, with the users of all and the settings of the first. */
 export interface ClusterFacts extends ServerFacts {
   /** For people: its products and the node that was named. */
   readonly name: string;
+  readonly isSingle: boolean;
   readonly masters: readonly ServerFacts[];
 }
 
@@ -33,26 +33,33 @@ const DATABASE =
  */
 export async function clusterFactsOf(
   cluster: Cluster,
-  commands: readonly (readonly string[])[],
+  commands: readonly (readonly string[])[] = [],
 ): Promise<ClusterFacts> {
-  const all = await cluster.tellMasters(async (server) => ({
-    info: await server.infoWithDatatypes(),
-    settings: unfenced(await server.settings()),
-    users: await server.users(),
-    categories: await categoriesOf(server),
-    refusals: await server.refusalsOf(commands),
-    sentinels: 0,
-  }));
+  const all = await cluster.tellMasters(async (server) => {
+    const facts = await factsOf(server, commands);
+    return { ...facts, settings: unfenced(facts.settings) };
+  });
   const infos = all.map(({ info }) => info);
   const products = new Set(infos.map(({ product }) => product));
   const { host, port } = cluster.endpoint;
   return {
     ...all[0],
     info: sumOf(infos),
+    users: [...new Set(all.flatMap(({ users }) => users))],
+    isSingle: cluster.isSingle,
     refusals: new Map(all.flatMap(({ refusals }) => [...refusals])),
     name: `${[...products].join(" and ")} at ${host}:${port}`,
     masters: all,
   };
+}
+
+/** Asks all masters. Rejects with `ServerError` if one does not answer. */
+export async function briefFactsOf(cluster: Cluster): Promise<BriefFacts> {
+  const all = await cluster.tellMasters(async (server) => ({
+    info: await server.infoWithDatatypes(),
+    settings: await server.settings(),
+  }));
+  return { ...all[0], info: sumOf(all.map(({ info }) => info)) };
 }
 
 /** INFO of all masters as if they were one server. */
@@ -78,8 +85,10 @@ export function sumOf(infos: readonly Info[]): Info {
 }
 
 /** Databases that a cluster offers: Redis has one, Valkey as many as it is told. */
-export function databasesOf({ info, settings }: ClusterFacts): number {
-  return info.isAikv
+export function databasesOf(
+  { info, settings, isSingle }: ClusterFacts,
+): number {
+  return info.isAikv || isSingle
     ? Number(settings.get("databases") ?? Infinity)
     : Number(settings.get("cluster-databases") ?? 1);
 }

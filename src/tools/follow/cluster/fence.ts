@@ -4,7 +4,7 @@
  * they answer NOREPLICAS. Reading goes on. What the setting was before stands in it.
  */
 
-import type { Server } from "../../common/server.ts";
+import { ifRefused, type Server } from "../../common/server.ts";
 
 /** No cluster has so many replicas. */
 const FENCE = 1_000_000_000;
@@ -54,4 +54,9 @@ export async function unfence(server: Server): Promise<boolean> {
     );
   }
   return wasFenced;
+}
+
+/** Saves a server's settings, if it has a file that it can write. */
+export async function rewriteConfiguration(server: Server): Promise<void> {
+  await server.call("CONFIG", "REWRITE").catch(ifRefused(null));
 }

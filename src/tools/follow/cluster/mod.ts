@@ -1,16 +1,17 @@
 /**
- * Moving from one cluster to another while clients go on: checks, copying, watching,
- * and the switch.
+ * Moving to or from a cluster while clients go on: checks, copying, watching, and the
+ * switch. A standalone server on either side counts as a cluster of one master.
  *
  * @module
  */
 
-import { Server, ServerError } from "../../common/server.ts";
+import { ignoreServerError, Server, ServerError } from "../../common/server.ts";
 import { count } from "../../common/words.ts";
-import { highestDatabase } from "../checks.ts";
+import { checkDataKinds, highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
-import { note } from "../finding.ts";
+import { hasCatalog } from "../facts.ts";
 import { cutoverProblem, printFindings } from "../findings.ts";
+import { copyAll, copySettings, type NewSide, sideOfServer } from "../fixes.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions, Risk } from "../options.ts";
 import { EXIT, type Move, type MovingParts } from "../parts.ts";
@@ -21,15 +22,16 @@ import { Cluster } from "../../common/cluster/cluster.ts";
 import { ClusterCopy, emptied } from "./cluster_copy.ts";
 import { checkCompactions } from "./compactions.ts";
 import {
+  briefFactsOf,
   type ClusterFacts,
   clusterFactsOf,
   clusterSizeText,
   databasesOf,
 } from "./facts.ts";
-import { unfence } from "./fence.ts";
+import { rewriteConfiguration, unfence } from "./fence.ts";
 import { ClusterMetrics } from "./metrics.ts";
 import { answerOrder, giveOrder, isFollowed, type Order } from "./orders.ts";
-import { ClusterProgress, type ShardMetrics } from "./progress.ts";
+import { ClusterProgress } from "./progress.ts";
 import { RdbCodec } from "./snapshot/codec.ts";
 import { targetLimitsOf } from "../../common/cluster/target_limits.ts";
 import { switchClusters } from "./switch.ts";
@@ -52,9 +54,6 @@ const NEW_COMMANDS = [
   ["CLIENT", "KILL", "ID", "1"],
   ["CONFIG", "SET", "notify-keyspace-events", "Ex"],
 ];
-const NO_WAY_BACK = note(
-  "A cluster cannot be migrated back to a standalone server, only to another cluster.",
-);
 
 /** Moves as the options say; resolves to the exit code. */
 export async function moveCluster(
@@ -84,22 +83,35 @@ export async function moveCluster(
   }
   const findings = [
     ...checkClusters(oldFacts, newFacts, options),
-    ...from.isSingle && !to.isSingle
-      ? [
-        ...await checkCompactions(move.open, from.endpoint, oldFacts),
-        ...NO_WAY_BACK,
-      ]
+    ...from.isSingle
+      ? await checkCompactions(move.open, from.endpoint, oldFacts)
       : [],
     ...datatypeNotes(oldFacts.info, newFacts.info),
   ];
   const exitCode = printFindings(screen, findings, options);
   if (exitCode !== undefined) return exitCode;
+  if (!await copySettings(move, oldFacts, sideOf(to, newFacts))) {
+    return EXIT.checkFailed;
+  }
   if (needsModuleFormat(oldFacts, newFacts)) {
     await from.tell(from.nodes, useModuleFormat);
   }
-  await to.tell(to.nodes, unfence);
+  await to.tell(to.nodes, async (server) => {
+    if (await unfence(server)) await rewriteConfiguration(server);
+  });
   if (newFacts.info.keys > 0) await emptied(to);
   return await follow(move, oldFacts, newFacts);
+}
+
+function sideOf(cluster: Cluster, facts: ClusterFacts): NewSide {
+  if (cluster.isSingle) return sideOfServer(cluster.endpoint, facts);
+  const { masters } = cluster.map;
+  const others = cluster.nodes.filter((node) => !masters.includes(node));
+  return {
+    facts,
+    masters: masters.map((node) => cluster.endpointOf(node)),
+    replicas: others.map((node) => cluster.endpointOf(node)),
+  };
 }
 
 /** Another run follows, which can switch. */
@@ -109,22 +121,22 @@ async function delegate(
   newFacts: ClusterFacts,
 ): Promise<number> {
   const { options, screen, open, connect, clock } = move;
-  const { isSwitching, holdMs, to } = options;
+  const { isSwitching, holdMs, waived, to } = options;
+  const text =
+    `Another aikv-follow process is already replicating to this ${move.to.noun}`;
   if (!isSwitching) {
     screen.line(
-      "Another aikv-follow process is already replicating to this cluster. Add --switch to have it perform the cutover, or stop it.",
+      `${text}. Add --switch to have it perform the cutover, or stop it.`,
     );
     return EXIT.checkFailed;
   }
   const findings = checkClusterCutover(oldFacts, newFacts, options);
   const exitCode = printFindings(screen, findings, options);
   if (exitCode !== undefined) return exitCode;
-  screen.line(
-    "Another aikv-follow process is already replicating to this cluster; asking it to perform the cutover.",
-  );
+  screen.line(`${text}; asking it to perform the cutover.`);
   using server = new Server(to, connect);
-  const order = { id: Math.floor(clock.nowMs()).toString(36), holdMs };
-  return await giveOrder(server, open, order, (text) => screen.line(text));
+  const order = { id: Math.floor(clock.nowMs()).toString(36), holdMs, waived };
+  return await giveOrder(server, open, order, (line) => screen.line(line));
 }
 
 async function follow(
@@ -166,7 +178,16 @@ async function follow(
       screen.line(error.message);
     });
     await copy.restoreTarget();
+    if (copy.isSwitched) await finishSettings(move).catch(ignoreServerError);
   }
+}
+
+/** The relay's own settings have been undone. They may have hidden a late change, or have been saved. */
+async function finishSettings(move: Move<Cluster>): Promise<void> {
+  const { from, to } = move;
+  const [old, fresh] = [await clusterFactsOf(from), await clusterFactsOf(to)];
+  await copySettings(move, old, sideOf(to, fresh));
+  if (!hasCatalog(fresh)) await to.tellMasters(rewriteConfiguration);
 }
 
 /** Shows how things stand until the end of it all. */
@@ -176,13 +197,16 @@ async function watch(
   orders: Order[],
 ): Promise<number> {
   const { from, to, options, screen, clock, sleep, isInterrupted } = move;
-  const { isSwitching, endsInSync, holdMs } = options;
+  const { isSwitching, endsInSync } = options;
   const metrics = new ClusterMetrics(from, copy.shards, clock);
   const progress = new ClusterProgress();
   let wasInSync = false;
   const shown = new Set<string>();
   for (; !isInterrupted(); await sleep(POLL_MS)) {
-    if (copy.problem !== undefined) throw new ServerError(copy.problem);
+    if (copy.problem !== undefined) {
+      const cause = await findDataProblem(move).catch(ignoreServerError);
+      throw new ServerError([copy.problem, cause ?? []].flat().join("\n"));
+    }
     for (const text of copy.omissions.keys()) {
       if (!shown.has(text)) screen.line(`Warning: ${text}`);
       shown.add(text);
@@ -201,12 +225,11 @@ async function watch(
     }
     if (!status.isInSync || wasInSync) continue;
     wasInSync = true;
-    const text = inSyncText(shards);
+    const keys = shards.reduce((sum, shard) => sum + shard.keys, 0);
+    const text = `In sync: the new ${to.noun} has all ${count(keys, "key")}.`;
     if (isSwitching) {
       screen.line(text);
-      const problem = await findCutoverProblem(move);
-      if (problem !== undefined) throw new SwitchError(problem);
-      return await cutOver(move, copy, holdMs, (line) => screen.line(line));
+      return await cutOver(move, copy, (line) => screen.line(line));
     }
     const problem = await findIndexProblem(move) ??
       unwaived(move, copy.omissions);
@@ -215,27 +238,30 @@ async function watch(
       if (endsInSync) return EXIT.notSwitched;
       continue;
     }
-    const advice = await findCutoverProblem(move) ??
+    const advice = await findCutoverProblem(move, false) ??
       "It is safe to switch: leave this process running, and run the same command with --switch.";
     screen.line(`${text} ${advice}`);
     if (endsInSync) return EXIT.done;
   }
   screen.line(
-    "Replication to the new cluster has stopped. To start over, add --replace.",
+    `Replication to the new ${to.noun} has stopped. To start over, add --replace.`,
   );
   return wasInSync ? EXIT.done : EXIT.interrupted;
 }
 
-/** Repeats the checks of users, settings and kinds of data. Resolves to the reason not to switch. */
+/** Repeats the checks, and copies users and settings if it is time. Resolves to the reason not to switch. */
 async function findCutoverProblem(
   move: Move<Cluster>,
+  isCutover: boolean,
 ): Promise<string | undefined> {
   const { from, to, options } = move;
   try {
-    const old = await clusterFactsOf(from, []);
-    const fresh = await clusterFactsOf(to, []);
+    const old = await clusterFactsOf(from);
+    const fresh = await clusterFactsOf(to);
     const findings = checkClusterCutover(old, fresh, options);
-    return cutoverProblem(findings, options);
+    const problem = cutoverProblem(findings, options);
+    if (problem !== undefined || !isCutover) return problem;
+    return await copyAll(move, old, sideOf(to, fresh));
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     return error.message;
@@ -263,7 +289,7 @@ async function findIndexProblem(
 
 /** The reason not to switch, unless the operator has accepted all that is left out. */
 function unwaived(
-  { options }: Move<Cluster>,
+  { options, to }: Move<Cluster>,
   omissions: Iterable<readonly [string, readonly Risk[]]>,
 ): string | undefined {
   const lines = [...omissions]
@@ -271,7 +297,17 @@ function unwaived(
     .map(([text, [risk]]) => `\n  - ${text} (--waive ${risk})`);
   return lines.length === 0
     ? undefined
-    : `The new cluster would lack something:${lines.join("")}`;
+    : `The new ${to.noun} would lack something:${lines.join("")}`;
+}
+
+/** Data that the new side cannot hold may be written at any time up to the pause. */
+async function findDataProblem(
+  { from, to, options }: Move<Cluster>,
+): Promise<string | undefined> {
+  const fresh = await briefFactsOf(to);
+  if (fresh.info.isAikv) return undefined;
+  const old = await briefFactsOf(from);
+  return cutoverProblem(checkDataKinds(old, fresh), options);
 }
 
 async function finishCopy(
@@ -282,7 +318,7 @@ async function finishCopy(
   const problem = unwaived(move, [
     ...copy.omissions,
     ...refusal === undefined ? [] : [[refusal, ["data"]] as const],
-  ]);
+  ]) ?? await findDataProblem(move);
   if (problem !== undefined) throw new SwitchError(problem);
 }
 
@@ -295,7 +331,12 @@ async function obey(
   const { options, screen, connect } = move;
   using server = new Server(options.to, connect);
   const lines: string[] = [];
-  const exitCode = await cutOver(move, copy, order.holdMs, (line) => {
+  const waived = options.waived.union(order.waived);
+  const ordered = {
+    ...move,
+    options: { ...options, holdMs: order.holdMs, waived },
+  };
+  const exitCode = await cutOver(ordered, copy, (line) => {
     screen.line(line);
     lines.push(line);
   });
@@ -306,13 +347,13 @@ async function obey(
 async function cutOver(
   move: Move<Cluster>,
   copy: ClusterCopy,
-  holdMs: number,
   tell: (line: string) => void,
 ): Promise<number> {
-  const { from, to } = move;
+  const { from, to, options: { holdMs } } = move;
   let heldMs: number;
   try {
-    const problem = await findIndexProblem(move);
+    const problem = await findIndexProblem(move) ??
+      await findCutoverProblem(move, true);
     if (problem !== undefined) throw new SwitchError(problem);
     const finish = () => finishCopy(move, copy);
     heldMs = await switchClusters(
@@ -324,6 +365,7 @@ async function cutOver(
     tell(`Not switched. ${error.message}`);
     return EXIT.notSwitched;
   }
+  copy.isSwitched = true;
   // One master with a receipt stands for its cluster.
   for (const master of from.map.masters) {
     await from.ask(
@@ -337,14 +379,14 @@ async function cutOver(
   }
   const addresses = to.map.masters.map(({ host, port }) => `${host}:${port}`);
   tell(
-    `Switched: the new cluster has all the data. Writes were paused for ${
+    `Switched: the new ${to.noun} has all the data. Writes were paused for ${
       Math.ceil(heldMs)
     } ms.`,
   );
   tell(
-    `The old ${
-      from.isSingle ? "server" : "cluster"
-    } now rejects writes. Point your clients to ${addresses.join(", ")}`,
+    `The old ${from.noun} now rejects writes. Point your clients to ${
+      addresses.join(", ")
+    }`,
   );
   return EXIT.done;
 }
@@ -352,9 +394,4 @@ async function cutOver(
 /** Rejects if the other promise does. */
 function failureOf(promise: Promise<void>): Promise<never> {
   return new Promise((_, reject) => promise.catch(reject));
-}
-
-function inSyncText(shards: readonly ShardMetrics[]): string {
-  const keys = shards.reduce((sum, shard) => sum + shard.keys, 0);
-  return `In sync: the new cluster has all ${count(keys, "key")}.`;
 }

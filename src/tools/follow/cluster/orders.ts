@@ -3,7 +3,7 @@
  * at the new cluster, by messages: the first listens on a channel there, and answers on
  * one that the order names.
  *
- *   aikv-follow       switch ID HOLD-MS
+ *   aikv-follow       switch ID HOLD-MS [WAIVED-WARNING]...
  *   aikv-follow:ID    text TEXT | end EXIT-CODE
  *
  * A message is sent again if its connection is dropped, so both sides ignore duplicates.
@@ -22,25 +22,28 @@ import {
   type Server,
   ServerError,
 } from "../../common/server.ts";
+import { type Risk, RISKS } from "../options.ts";
 
 export const ORDERS = "aikv-follow";
 /** The other run may take this much longer than it may hold back writes. */
 const PATIENCE_MS = 60_000;
-const ORDER = /^switch (\w+) (\d+)$/;
+const ORDER = /^switch (\w+) (\d+)(.*)$/;
 
 /** An order that has come. */
 export interface Order {
   readonly id: string;
   /** Longest time that writes are held back. */
   readonly holdMs: number;
+  readonly waived: ReadonlySet<Risk>;
 }
 
 /** The order in a message; undefined if it is none. */
 export function orderOf(message: string): Order | undefined {
   const match = ORDER.exec(message);
-  return match === null
-    ? undefined
-    : { id: match[1], holdMs: Number(match[2]) };
+  if (match === null) return undefined;
+  const [, id, holdMs, names] = match;
+  const waived = new Set(RISKS).intersection(new Set(names.split(" ")));
+  return { id, holdMs: Number(holdMs), waived };
 }
 
 /** Whether another run follows. */
@@ -77,7 +80,7 @@ export async function giveOrder(
     await server.callIdempotent(
       "PUBLISH",
       ORDERS,
-      `switch ${order.id} ${order.holdMs}`,
+      ["switch", order.id, order.holdMs, ...order.waived].join(" "),
     );
     for (let told = "";;) {
       const message = await listener.receive() as readonly Uint8Array[];

@@ -4,7 +4,8 @@
  *
  * 1. The old masters hold back writes: `CLIENT PAUSE … WRITE`.
  * 2. The new cluster gets to the end of their streams, and has the same keys, functions
- *    and search definitions.
+ *    and search definitions. If the pause has caught a cross-shard transaction, the old
+ *    masters first refuse new writes and finish it.
  * 3. The old nodes refuse writes from now on (fence.ts).
  * 4. They close their clients, so that they look for the new cluster, and hold back
  *    nothing any more.
@@ -25,7 +26,7 @@ import type { Cluster, NodeGroup } from "../../common/cluster/cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import { sumOf } from "./facts.ts";
-import { fence, unfence } from "./fence.ts";
+import { fence, rewriteConfiguration, unfence } from "./fence.ts";
 
 /** A cutover of clusters, with the copy that keeps them alike. */
 export interface ClusterCutover extends Cutover<Cluster> {
@@ -65,13 +66,24 @@ async function hold(
   await targets.each((server) => server.call("PING"));
   const startMs = clock.monotonicMs();
   const pause = ["CLIENT", "PAUSE", String(holdMs + MARGIN_MS), "WRITE"];
-  try {
+  const pauseAndCatchUp = async () => {
     // Nothing changes behind that, not even by keys that expire.
     const ends = await masters.each(async (server) => {
       await server.call(...pause);
       return await server.info();
     });
     await catchUp(cutover, ends, startMs + holdMs);
+    return ends;
+  };
+  const fenceAll = () =>
+    masters.each((server, node) => fence(server, settings.get(node)!));
+  try {
+    let ends = await pauseAndCatchUp();
+    if ([...ends.values()].some(hasTransactions)) {
+      await fenceAll();
+      await masters.each((server) => drain(cutover, server, startMs + holdMs));
+      ends = await pauseAndCatchUp();
+    }
     await cutover.finish();
     if (clock.monotonicMs() > startMs + holdMs) {
       throw new SwitchError(
@@ -79,9 +91,9 @@ async function hold(
       );
     }
     const copies = await targets.each((server) => server.info());
-    compare(ends, copies);
+    compare(cutover, ends, copies);
     checkDisks(copies);
-    await masters.each((server, node) => fence(server, settings.get(node)!));
+    await fenceAll();
   } catch (error) {
     copy.isFinal = false;
     await restore(masters);
@@ -94,13 +106,35 @@ async function hold(
   return heldMs;
 }
 
+/** Such a transaction may have been applied in only some shards, or may be acknowledged after the pause. */
+function hasTransactions(info: Info): boolean {
+  return info.number("cluster_transactions_active") > 0;
+}
+
+/** Lets a fenced master finish the transactions that began before the fence. */
+async function drain(
+  { clock, sleep }: ClusterCutover,
+  server: Server,
+  deadlineMs: number,
+): Promise<void> {
+  await server.call("CLIENT", "UNPAUSE");
+  while (hasTransactions(await server.info("cluster"))) {
+    if (clock.monotonicMs() > deadlineMs) {
+      throw new SwitchError(
+        `${server.name} still had a cross-shard transaction when the --hold time ran out.`,
+      );
+    }
+    await sleep(POLL_MS);
+  }
+}
+
 /** Resolves when the new cluster has all that the paused masters have. */
 async function catchUp(
   cutover: ClusterCutover,
   ends: ReadonlyMap<ClusterNode, Info>,
   deadlineMs: number,
 ): Promise<void> {
-  const { from, copy, clock, sleep } = cutover;
+  const { from, to, copy, clock, sleep } = cutover;
   copy.isFinal = true;
   // Slots may have moved, and masters changed, just before.
   await from.refresh();
@@ -122,7 +156,7 @@ async function catchUp(
     if (missing.length === 0) return;
     if (clock.monotonicMs() > deadlineMs) {
       throw new SwitchError(
-        `The new cluster had not caught up with ${
+        `The new ${to.noun} had not caught up with ${
           count(missing.length, "master")
         } when the --hold time ran out.`,
       );
@@ -136,6 +170,7 @@ async function catchUp(
  * hold some whose time is over.
  */
 function compare(
+  { from, to }: ClusterCutover,
   old: ReadonlyMap<ClusterNode, Info>,
   fresh: ReadonlyMap<ClusterNode, Info>,
 ): void {
@@ -144,11 +179,11 @@ function compare(
   );
   if (expected === present) return;
   throw new SwitchError(
-    `The old cluster has ${
+    `The old ${from.noun} has ${
       count(expected, "key")
     } without a TTL, but the new one has ${
       present.toLocaleString("en-US")
-    }. Check whether another client is writing to the new cluster.`,
+    }. Check whether another client is writing to the new ${to.noun}.`,
   );
 }
 
@@ -207,5 +242,5 @@ async function settle(
     replicas,
     async (server) => await fence(server, await server.settings()),
   );
-  await from.ask(from.nodes, (server) => server.call("CONFIG", "REWRITE"));
+  await from.ask(from.nodes, rewriteConfiguration);
 }

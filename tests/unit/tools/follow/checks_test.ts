@@ -10,6 +10,7 @@ interface Stated {
   readonly settings?: Readonly<Record<string, string>>;
   readonly users?: readonly string[];
   readonly refusals?: Readonly<Record<string, string>>;
+  readonly disabled?: readonly string[];
   readonly sentinels?: number;
   readonly lacksEval?: boolean;
 }
@@ -28,6 +29,8 @@ function factsOf(base: readonly string[], stated: Stated): ServerFacts {
     info: new Info([...base, ...stated.info ?? []].join("\r\n")),
     settings: new Map(Object.entries(stated.settings ?? { port: "6379" })),
     users: stated.users ?? ["user default on"],
+    categories: new Map([["get", ["@read"]]]),
+    disabled: stated.disabled ?? [],
     refusals: new Map(Object.entries(stated.refusals ?? {})),
     sentinels: stated.sentinels ?? 0,
     lacksEval: stated.lacksEval,
@@ -81,12 +84,8 @@ Deno.test("a new server with keys needs leave to lose them, unless it follows al
   assertFound(found(other, { info: linked }), /^stop: .*--replace/);
 });
 
-Deno.test("what cannot work is refused: itself, clusters, chains, too few databases", () => {
+Deno.test("what cannot work is refused: itself, chains, too few databases", () => {
   assertFound(found({}, { info: ["run_id:old"] }), /^stop: .*same server/);
-  assertFound(
-    found({ info: ["cluster_enabled:1"] }, {}),
-    /^stop: The old server is a cluster node/,
-  );
   const chained = {
     info: [
       ...["role:slave", "master_host:m", "master_port:1"],
@@ -207,22 +206,72 @@ Deno.test("on the way back, documents become strings and fields that expire need
   assert.deepEqual(found(fields, newer, "", back), []);
 });
 
-Deno.test("users, passwords and settings that do not come along are listed without secrets", () => {
+const WITH_FILE = ["config_file:/etc/aikv.conf"];
+
+Deno.test("users, passwords and settings are listed without secrets", () => {
   const results = found(
     {
       settings: { requirepass: "secret", "maxmemory-policy": "allkeys-lru" },
       users: ["user default on", "user alice on #0123"],
     },
     {
+      info: WITH_FILE,
       settings: { requirepass: "", "maxmemory-policy": "noeviction" },
-      users: ["user default on"],
     },
   );
   assert.deepEqual(results, [
-    "copy: ACL users missing on the new server: alice",
-    "copy: requirepass: the new server has no password",
+    "differs: The new server has no password. Give it one with requirepass.",
+    "copy: The ACL user alice",
     'copy: maxmemory-policy: "allkeys-lru" on the old server, "noeviction" on the new one',
   ]);
+});
+
+Deno.test("a setting is copied only over a default, and never if it belongs to the machine or protects it", () => {
+  for (
+    const [name, old, fresh, expected] of [
+      ["timeout", "60", "0", ["copy"]],
+      ["timeout", "60", "30", ["differs"]],
+      ["timeout", "0", "30", ["differs"]],
+      ["notify-keyspace-events", "xE", "lK", ["copy"]],
+      ["maxmemory", "1000", "0", ["differs"]],
+      ["port", "7000", "6379", []],
+      ["acl-pubsub-default", "allchannels", "resetchannels", []],
+    ] as const
+  ) {
+    const results = found({ settings: { [name]: old } }, {
+      info: WITH_FILE,
+      settings: { [name]: fresh },
+    });
+    assert.deepEqual(results.map((one) => one.split(":")[0]), expected, name);
+  }
+});
+
+Deno.test("a user without a password is not copied to a server that has one", () => {
+  const from = { users: ["user default on nopass", "user open on nopass"] };
+  const [user, open] = found(from, {
+    info: WITH_FILE,
+    users: ["user default on #a"],
+  });
+  assert.match(user, /^differs: .*default keeps its own password/);
+  assert.match(open, /^differs: .*open has no password.*Create it there/);
+});
+
+Deno.test("a rollback does not revive a user or a password", () => {
+  const users = ["user default on", "user app on #b"];
+  const back = (...stale: string[]) =>
+    found({ users }, { users: [users[0], ...stale] }, "", [AIKV, REDIS]);
+  assertFound(back(users[1], "user gone on #c"), /gone\. Remove them/);
+  assertFound(back("user app on #a #b"), /in its passwords.*ACL DELUSER/);
+});
+
+Deno.test("disabled commands, cached scripts and settings that Redis lacks are reported", () => {
+  const disabled = { disabled: ["FLUSHALL"] };
+  assert(preventsCutover(disabled, {}));
+  assert.deepEqual(found(disabled, disabled), []);
+  const scripts = { info: ["number_of_cached_scripts:2"] };
+  assertFound(found(scripts, {}), /^note: .*NOSCRIPT/);
+  const settings = { "maxmemory-db-policy": "1 allkeys-lru" };
+  assertFound(found({ settings }, {}, "", [AIKV, REDIS]), /unknown to the new/);
 });
 
 const REDIS_8 = ["redis_version:8.8.0", "module:name=vectorset,ver=1"];
@@ -275,15 +324,16 @@ Deno.test("settings that keep producers from a Redis 8.8 are named", () => {
   assertFound(found({ info, settings }, {}), /^note: .*repl-rdb-channel no/);
 });
 
-Deno.test("defaults of Redis's modules that differ are a risk, and those of an AiKv a setting to copy", () => {
+Deno.test("defaults of Redis's modules that differ are copied or are a risk, and those of an AiKv can wait", () => {
   const from = {
     settings: { "cf-initial-size": "4096", "ts-num-threads": "3" },
   };
   const to = { settings: { "cf-initial-size": "1024", "ts-num-threads": "1" } };
-  assertFound(found(from, to), /^risk: cf-initial-size: "4096" on the old/);
+  assertFound(found(to, from), /^risk: cf-initial-size: "1024" on the old/);
+  assertFound(found(from, { ...to, info: WITH_FILE }), /^copy: cf-initial/);
   assertFound(
-    found(from, to, "", [[...AIKV, "run_id:old"], AIKV]),
-    /^copy: cf-initial-size/,
+    found(to, from, "", [[...AIKV, "run_id:old"], AIKV]),
+    /^differs: cf-initial-size/,
   );
 });
 

@@ -1,7 +1,8 @@
 import { strict as assert } from "node:assert";
 import { RespError } from "../../../../src/base/resp/client.ts";
 import { Screen } from "../../../../src/tools/common/screen.ts";
-import { EXIT, move } from "../../../../src/tools/follow/mod.ts";
+import { move } from "../../../../src/tools/follow/move.ts";
+import { EXIT } from "../../../../src/tools/follow/parts.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
 import { FakeClock, fakePair } from "./_fake_servers.ts";
 

@@ -31,6 +31,8 @@ export interface CopyContext extends CopySettings {
   readonly kinds: CommandKinds;
   readonly times: Times;
   readonly target: Target;
+  /** The target is no cluster, so it cannot list the keys of a slot. */
+  readonly isTargetSingle: boolean;
   /**
    * Present if the source cannot list the keys of slots, as it is no cluster: deletes all
    * keys of the target, so that a snapshot can take their place.

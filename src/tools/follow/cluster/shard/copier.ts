@@ -32,6 +32,8 @@ const SLOTS_A_ROUND = 256;
 const ALL_KEYS = String(2 ** 31 - 1);
 /** Replies of keys that do not exist. */
 const NO_KEY_MS = -2;
+const NO_KEYS = toBytes("*0\r\n");
+const SCAN_COUNT = "1000";
 
 /** A shard, and the way to read its keys. */
 export interface CopierContext extends ShardContext {
@@ -220,10 +222,14 @@ export class Copier {
 
   /** Lists the keys of some slots in doubt; false if there is none that can be listed. */
   async #listSlots(source: SourceReader): Promise<boolean> {
-    const { doubts, writes } = this.#context;
+    const { doubts, writes, isTargetSingle } = this.#context;
     const slots: { slot: number; node: TargetNode }[] = [];
     if (doubts.keyCount > KEYS_MAX) return false;
+    if (isTargetSingle) {
+      await doubts.sweep((all) => sweep(writes.nodeOf(0), all));
+    }
     for (const slot of doubts.slots()) {
+      if (isTargetSingle && !doubts.isSwept(slot)) continue;
       const node = writes.nodeOf(slot);
       if (node !== undefined) slots.push({ slot, node });
       if (slots.length === SLOTS_A_ROUND) break;
@@ -239,10 +245,12 @@ export class Copier {
     slot: number,
     node: TargetNode,
   ): Promise<void> {
-    const { doubts, databases, onRefusal } = this.#context;
+    const { doubts, databases, isTargetSingle, onRefusal } = this.#context;
     const command = ["CLUSTER", "GETKEYSINSLOT", String(slot), ALL_KEYS];
     const numbers = [...databases];
-    const there = Promise.all(numbers.map((db) => node.ask(db, command)));
+    const there = Promise.all(
+      numbers.map((db) => isTargetSingle ? NO_KEYS : node.ask(db, command)),
+    );
     const here = await source.readCopy(0, [
       ...numbers.flatMap((db) => [["SELECT", String(db)], command]),
       ["SELECT", "0"],
@@ -250,6 +258,7 @@ export class Copier {
     ], onRefusal);
     const others = await there;
     if (here === undefined || others.includes(undefined)) return;
+    if (isTargetSingle && !doubts.isSwept(slot)) return;
     const { results, offset } = here;
     const present = new Info(fromBytes(bulkOf(results.at(-1)!)!)).databases;
     if (!present.every((db) => databases.has(db))) {
@@ -264,6 +273,30 @@ export class Copier {
     });
     doubts.list(slot, offset, ids);
   }
+}
+
+/** Deletes a standalone target's keys of some slots, in one scan for all of them. False if that has failed. */
+async function sweep(
+  node: TargetNode | undefined,
+  slots: ReadonlySet<number>,
+): Promise<boolean> {
+  const info = await node?.ask(0, ["INFO", "keyspace"]);
+  if (node === undefined || info === undefined) return false;
+  for (const db of new Info(fromBytes(info)).databases) {
+    let cursor = "0";
+    do {
+      const page = await node.ask(db, ["SCAN", cursor, "COUNT", SCAN_COUNT]);
+      if (page === undefined) return false;
+      const [next, keys] = elementsOf(page)!;
+      const names = elementsOf(keys)!.map((key) => bulkOf(key)!)
+        .filter((name) => slots.has(keySlot(name)));
+      if (names.length > 0 && !await node.ask(db, ["UNLINK", ...names])) {
+        return false;
+      }
+      cursor = fromBytes(bulkOf(next)!);
+    } while (cursor !== "0");
+  }
+  return true;
 }
 
 /** A number for each pair of a database and a slot. */

@@ -42,6 +42,8 @@ const KEYS_MAX = 200_000;
 /** Keys of a slot that has any in doubt or ahead. */
 class Slot {
   isInDoubt = false;
+  /** The target's keys have been deleted since the slot came into doubt. */
+  isSwept = false;
   /** Keys in doubt with the times at which they are due. */
   readonly keys = new Map<KeyId, number>();
   /** Those that will be certain when a command on its way has been run. */
@@ -171,6 +173,21 @@ export class Doubts {
   /** Slots in doubt, whose keys are to be listed. */
   slots(): Iterable<number> {
     return this.#slotsInDoubt;
+  }
+
+  /** Has `sweep` delete the target's keys of the slots that have come into doubt. It resolves to whether it has. */
+  async sweep(
+    sweep: (slots: ReadonlySet<number>) => Promise<boolean>,
+  ): Promise<void> {
+    const slots = [...this.#slotsInDoubt].filter((one) => !this.isSwept(one));
+    // A slot that comes into doubt again meanwhile gets a new entry.
+    const entries = slots.map((slot) => this.#slot(slot));
+    if (slots.length === 0 || !await sweep(new Set(slots))) return;
+    for (const entry of entries) entry.isSwept = true;
+  }
+
+  isSwept(slot: number): boolean {
+    return this.#slots[slot]?.isSwept === true;
   }
 
   /**

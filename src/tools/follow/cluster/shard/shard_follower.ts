@@ -32,6 +32,8 @@ const RETRY_MS = 200;
 const IDLE_MS = 50;
 /** A master that is silent for so long is given up; it sends a PING every ten seconds. */
 const SILENCE_MS_MAX = 60_000;
+/** An AiKv has data that the target cannot hold. */
+const UNFIT = /^ERR this replica does not support/;
 
 /** Replicates one shard into the target. */
 export class ShardFollower {
@@ -138,6 +140,7 @@ export class ShardFollower {
       } catch (error) {
         if (error instanceof StreamError) throw error;
         this.problem = error instanceof Error ? error.message : String(error);
+        if (UNFIT.test(this.problem)) this.#context.onProblem(this.problem);
       }
       this.#disconnect();
       this.#context.onConfusion();

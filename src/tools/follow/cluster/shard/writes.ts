@@ -12,6 +12,7 @@ import {
   type Pipeline,
   type Request,
 } from "../../../common/pipeline.ts";
+import { quoted } from "../../../common/words.ts";
 import {
   type CommandKinds,
   isAbsolute,
@@ -26,7 +27,7 @@ import type { Routes } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
 import type { Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
-import { databaseOf } from "./key_id.ts";
+import { databaseOf, nameOf } from "./key_id.ts";
 
 const MULTI = frameOf(["MULTI"]);
 const EXEC = frameOf(["EXEC"]);
@@ -260,7 +261,10 @@ export class Writes {
       const isSecondary = doubts.isCopied(write.key, Infinity) ||
         problem.endsWith("no such key");
       this.postpone(write.key);
-      this.#onRefusal(problem, isPassing || isSecondary);
+      const name = quoted(nameOf(write.key.id));
+      const text =
+        `The key ${name} in database ${write.db} cannot be copied: ${problem}`;
+      this.#onRefusal(text, isPassing || isSecondary);
     } else {
       for (const { uses } of this.#commandsOf(write)) {
         for (const { slot, id, isWritten } of uses) {

@@ -4,6 +4,7 @@
  * sends a snapshot nevertheless, but only functions are asked for (Redis 7.0).
  */
 
+import { toText } from "../../../../base/byte_string.ts";
 import type { Stream } from "../../../../base/interfaces.ts";
 import {
   formCapability,
@@ -91,6 +92,8 @@ export class SourceStream {
       }
       case "later":
         throw new LinkLost("the master is not ready for replication");
+      case "refused":
+        throw new LinkLost(toText(answer.reply.slice(1)), true);
       default:
         throw new LinkLost("the master refused the replication request", true);
     }

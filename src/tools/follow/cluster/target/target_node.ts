@@ -234,10 +234,7 @@ export class TargetNode {
   }
 
   /** The reply to a command in a database; undefined if it is an error, or there is none. */
-  ask(
-    db: number,
-    command: readonly string[],
-  ): Promise<Uint8Array | undefined> {
+  ask(db: number, command: Command): Promise<Uint8Array | undefined> {
     return new Promise((resolve) => {
       const pipeline = this.#pipeline;
       if (pipeline === undefined) return resolve(undefined);

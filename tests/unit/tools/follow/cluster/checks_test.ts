@@ -20,10 +20,18 @@ function factsOf(...texts: readonly string[]): ClusterFacts {
     info,
     settings: new Map([["databases", "16"]]),
     users: ["user default on"],
+    categories: new Map([["get", ["@read"]]]),
+    disabled: [],
     refusals: new Map(),
     sentinels: 0,
   }));
-  return { ...masters[0], info: sumOf(infos), name: "", masters };
+  return {
+    ...masters[0],
+    info: sumOf(infos),
+    name: "",
+    isSingle: false,
+    masters,
+  };
 }
 
 function found(
@@ -103,7 +111,7 @@ Deno.test("every master of the new cluster needs the users", () => {
   };
   const from = withUser(factsOf(AIKV), 1);
   assert.deepEqual(found(from, withUser(factsOf(REDIS, REDIS), 1)), [
-    "copy: ACL users missing on the new cluster: app",
+    "differs: The ACL user app. A copy would not survive a restart: start the new cluster with a configuration file.",
   ]);
   assert.deepEqual(found(from, withUser(factsOf(REDIS, REDIS), 2)), []);
 });
