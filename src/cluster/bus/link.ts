@@ -66,6 +66,10 @@ export class Link implements WireEvents {
     this.sinceMs = this.heardMs = clock.monotonicMs();
   }
 
+  get localAddress(): string {
+    return this.#wire.stream.localAddress;
+  }
+
   /** Begins to receive. */
   start(): void {
     this.#wire.listen(this, LINK_MESSAGE_BYTES_MAX);

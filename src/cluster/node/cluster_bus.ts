@@ -1,5 +1,7 @@
 /** The other nodes of the cluster: links to them, and the messages of PUBLISH that they get. */
 
+import { clientPortOf } from "../../base/address.ts";
+import type { NodeAccess, NodePlace } from "../../framework/services.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import type { Secrets } from "../bus/handshake.ts";
 import type { Links } from "../bus/links.ts";
@@ -48,7 +50,7 @@ export interface ClusterBusEvents {
 }
 
 /** Keeps the cluster bus connections to the nodes of the current view. */
-export class ClusterBus {
+export class ClusterBus implements NodeAccess {
   /** Tells the other nodes of the shard when this one is busy. */
   readonly heartbeats: HeartbeatThread;
   readonly peerCheck: PeerCheck;
@@ -134,9 +136,14 @@ export class ClusterBus {
     }
   }
 
-  /** As `Sharding.connectToNode`. */
-  connectAsClient(
-    { host, port, busPort }: NodeAddress & { readonly busPort?: number },
+  portAt({ host, port, busPort }: NodePlace, prefersTls: boolean): number {
+    const node = this.#nodes.values()
+      .find(({ facts }) => facts.ip === host && facts.busPort === busPort);
+    return node === undefined ? port : clientPortOf(node.facts, prefersTls);
+  }
+
+  connect(
+    { host, port, busPort }: NodePlace,
     timeoutMs: number,
   ): Promise<Stream> | undefined {
     busPort ??= this.#nodes.values().find(({ facts }) =>

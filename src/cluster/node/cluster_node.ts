@@ -319,9 +319,6 @@ export class ClusterNode implements LocalNode, Sharding {
       : undefined;
   }
 
-  readonly connectToNode: Sharding["connectToNode"] = (address, timeoutMs) =>
-    this.bus.connectAsClient(address, timeoutMs);
-
   /** SHUTDOWN SAFE: false while slots would be left without a master, unless forced. */
   allowsSafeShutdown(isForced: boolean): boolean {
     if (!this.shard.isLeading || this.view.myShard.slotCount === 0) return true;

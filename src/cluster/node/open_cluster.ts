@@ -16,6 +16,7 @@ import { clusterSecrets } from "../bus/node/cluster_secret.ts";
 import { ClusterNode } from "./cluster_node.ts";
 import { duplicateText } from "./duplicate_check.ts";
 import { Identity, IdentityError } from "./identity.ts";
+import { guardPorts } from "./port_guard.ts";
 import { ProcessLocks } from "./process_locks.ts";
 import { catalogRules, routingRules, waitingRules } from "./admission_rules.ts";
 import type { Platform } from "../../base/platform.ts";
@@ -172,6 +173,7 @@ async function openNode(
       return undefined;
     }
     const { bus, view } = cluster;
+    guardPorts(server.config, cluster.tracker, bus.links);
     if (!await bus.outdated.allowStart(view, deadline)) return undefined;
     if (!await bus.open()) return undefined;
     if (!await cluster.sentinel.open()) return undefined;

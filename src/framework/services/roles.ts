@@ -126,6 +126,24 @@ export interface StandaloneLook {
   readonly hasAllKeys: boolean;
 }
 
+/** A client port of a node, with its cluster bus port if that is known. */
+export interface NodePlace {
+  readonly host: string;
+  readonly port: number;
+  readonly busPort?: number;
+}
+
+/** How replication and MIGRATE reach other nodes. */
+export interface NodeAccess {
+  /**
+   * With `cluster-certificates`, connects as a client to the node's cluster bus port.
+   * Undefined without the option, or if no node is at that place.
+   */
+  connect(place: NodePlace, timeoutMs: number): Promise<Stream> | undefined;
+  /** The client port of the node with this cluster bus port, which may have changed. */
+  portAt(place: NodePlace, prefersTls: boolean): number;
+}
+
 /** Shares the key space with other servers. */
 export interface Sharding<Call> {
   readonly settings: SettingsControl<Call>;
@@ -134,19 +152,7 @@ export interface Sharding<Call> {
   readonly login:
     | { readonly user: string; readonly password: string }
     | undefined;
-  /**
-   * With `cluster-certificates`, connects as a client to the cluster bus port of the node that
-   * has this client port. Undefined without the option, or if no node has it.
-   */
-  connectToNode(
-    address: {
-      readonly host: string;
-      readonly port: number;
-      /** Its cluster bus port, if the caller knows that. */
-      readonly busPort?: number;
-    },
-    timeoutMs: number,
-  ): Promise<Stream> | undefined;
+  readonly bus: NodeAccess;
   readonly events: EventsControl<Call>;
   /** Takes a replayed `REPLCONF capa`, which may carry digests of the master's data. */
   readonly replicaCheck: { takeRemark(call: Call): void };

@@ -157,7 +157,7 @@ export class Migrations {
     const { port, timeoutMs } = shipment;
     const host = toText(shipment.host);
     try {
-      const stream = await (cluster?.connectToNode({ host, port }, timeoutMs) ??
+      const stream = await (cluster?.bus.connect({ host, port }, timeoutMs) ??
         network.connect(
           values.tlsCluster
             ? tlsTarget(files, values, host, port)

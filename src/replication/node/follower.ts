@@ -67,6 +67,7 @@ export class Follower implements Copy {
   #hasToldOfRedis = false;
   /** When one last asked for it; Unix time. */
   #redisAskedMs = -Infinity;
+  #toldPort = 0;
   #link: MasterLink | undefined = undefined;
   /** The master as CLIENT LIST shows it. */
   #client: Client | undefined = undefined;
@@ -104,6 +105,11 @@ export class Follower implements Copy {
       this.#isWhole = false;
       this.#link?.reconnect();
     };
+    // The master tells clients the port that it has heard in the handshake.
+    server.events.on("portsChanged", () => {
+      const isStale = server.cluster && this.#toldPort !== this.#ownPort;
+      if (isStale && this.#link?.state === "connected") this.#link.reconnect();
+    });
     const { replicaof } = server.config.values;
     if (replicaof === null) return;
     stream.isWriting = false;
@@ -121,8 +127,11 @@ export class Follower implements Copy {
     const link = this.#link;
     if (link === undefined) return undefined;
     const { transfer, silentMs } = link;
+    const { cluster, config: { values: { tlsReplication } } } = this.#server;
+    const { host, port } = link.address;
     return {
-      ...link.address,
+      host,
+      port: cluster?.bus.portAt(link.address, tlsReplication) ?? port,
       state: link.state,
       offset: this.#stream.offset,
       readOffset: this.#masterStream.readOffset,
@@ -238,7 +247,7 @@ export class Follower implements Copy {
   ): Promise<Stream> {
     const { cluster, files, network, config: { values } } = this.#server;
     try {
-      const secure = cluster?.connectToNode({ host, port, busPort }, timeoutMs);
+      const secure = cluster?.bus.connect({ host, port, busPort }, timeoutMs);
       if (secure !== undefined) return await secure;
       const target = values.tlsReplication
         ? tlsTarget(files, values, host, port)
@@ -252,6 +261,12 @@ export class Follower implements Copy {
     }
   }
 
+  get #ownPort(): number {
+    const { values } = this.#server.config.of(REPLICATION_OPTIONS);
+    return values.replicaAnnouncePort ||
+      clientPortOf(values, values.tlsReplication);
+  }
+
   #introduction(): Introduction {
     const { clock, config } = this.#server;
     const { values } = config.of(REPLICATION_OPTIONS);
@@ -261,8 +276,7 @@ export class Follower implements Copy {
       user: values.masteruser,
       password: values.masterauth,
       ...this.#server.cluster?.login,
-      port: values.replicaAnnouncePort ||
-        clientPortOf(values, values.tlsReplication),
+      port: this.#toldPort = this.#ownPort,
       address: values.replicaAnnounceIp,
       version: VALKEY_VERSION,
       hasChannel: values.dualChannelReplicationEnabled,
