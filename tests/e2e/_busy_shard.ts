@@ -39,12 +39,36 @@ async function tlsOptions(directory: string): Promise<string[]> {
   return options;
 }
 
-async function checkShard(binary: string, directory: string): Promise<void> {
+/** The option that encrypts the cluster bus. */
+type Encryption = "tls-cluster" | "cluster-certificates";
+
+/** Writes the files of `cluster-certificates`, with a certificate from the last authority. */
+async function writeFolder(
+  directory: string,
+  ...trusted: CertificateAuthority[]
+): Promise<void> {
+  const { certificate, key } = await trusted.at(-1)!.issue("node");
+  const authorities = trusted.map((one) => one.certificate).join("");
+  await Deno.writeTextFile(`${directory}/authorities.crt`, authorities);
+  await Deno.writeTextFile(`${directory}/own.crt`, certificate);
+  await Deno.writeTextFile(`${directory}/own.key`, key);
+}
+
+async function checkShard(
+  binary: string,
+  directory: string,
+  encryption: Encryption,
+): Promise<void> {
+  const hasFolder = encryption === "cluster-certificates";
+  const old = await CertificateAuthority.create("old");
+  const next = await CertificateAuthority.create("new");
+  await writeFolder(directory, old);
   const common = [
     ...["--cluster-enabled", "yes", "--cluster-secret", "known to both nodes"],
     ...["--cluster-store", `file:${directory}/store`],
     ...["--cluster-failover-timeout", String(FAILOVER_MS)],
     ...await tlsOptions(directory),
+    ...hasFolder ? ["--cluster-certificates", directory] : [],
   ];
   const start = (tlsPort: number, busPort: number): Promise<TestServer> =>
     startServer({
@@ -73,6 +97,13 @@ async function checkShard(binary: string, directory: string): Promise<void> {
   await until("the stream", async () => await other.call("DBSIZE") === 1);
   const syncs = async () => (await info()).match(/^sync_.*/gm);
   const before = await syncs();
+  // Heartbeats must also get through after the authority has been replaced.
+  for (const trusted of hasFolder ? [[next, old], [old, next], [next]] : []) {
+    await writeFolder(directory, ...trusted);
+    for (const node of [client, other]) {
+      await node.call("CONFIG", "SET", "cluster-certificates", directory);
+    }
+  }
   const seconds = 2 * FAILOVER_MS / 1000;
   for (const [busy, witness] of [[client, replica], [other, master]] as const) {
     assert.equal(await busy.call("DEBUG", "SLEEP", seconds), "OK");
@@ -93,10 +124,13 @@ async function checkShard(binary: string, directory: string): Promise<void> {
 }
 
 /** Nodes with cluster TLS keep their roles while they are busy, and not when they hang. */
-export async function checkBusyShard(binary: string): Promise<void> {
+export async function checkBusyShard(
+  binary: string,
+  encryption: Encryption = "cluster-certificates",
+): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "aikv-busy-" });
   try {
-    await checkShard(binary, directory);
+    await checkShard(binary, directory, encryption);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

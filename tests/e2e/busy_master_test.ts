@@ -3,5 +3,7 @@
 import { aikvBinary } from "../_support/server.ts";
 import { checkBusyShard } from "./_busy_shard.ts";
 
-Deno.test("nodes with cluster TLS keep their roles while they are busy, and not when they hang", () =>
-  checkBusyShard(aikvBinary()));
+for (const option of ["tls-cluster", "cluster-certificates"] as const) {
+  Deno.test(`nodes with ${option} keep their roles while they are busy, and not when they hang`, () =>
+    checkBusyShard(aikvBinary(), option));
+}
