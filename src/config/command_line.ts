@@ -74,8 +74,8 @@ const IMPLIED_VALUES: ReadonlyMap<string, string> = new Map([
   ["--multi-raft", "yes"],
 ]);
 
-const NO_SENTINEL =
-  "AiKv does not run as a Sentinel. Run redis-sentinel for that, and aikv-server without --sentinel.\n";
+export const NO_SENTINEL =
+  "AiKv does not run as a Sentinel, and needs no sentinel.conf. `aikv-cluster serve` runs a master and replicas that fail over by themselves and answer Sentinel's clients. In another cluster, set cluster-sentinel-port and cluster-sentinel-name.";
 const NO_MEMORY_TEST =
   "AiKv has no memory test. Use memtester or memtest86+ instead.\n";
 const MEMORY_TEST_USAGE =
@@ -101,7 +101,7 @@ export function parseCommandLine(texts: readonly string[]): CommandLine {
     return exit(1, "", args.length === 2 ? NO_MEMORY_TEST : MEMORY_TEST_USAGE);
   }
   if (first === "--check-system") return exit(0, CHECK_SYSTEM);
-  if (args.includes("--sentinel")) return exit(1, "", NO_SENTINEL);
+  if (args.includes("--sentinel")) return exit(1, "", `${NO_SENTINEL}\n`);
   const hasFile = first !== undefined && first[0] !== "-";
   return {
     action: "serve",

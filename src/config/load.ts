@@ -8,6 +8,7 @@ import {
   toText,
 } from "../base/byte_string.ts";
 import { bundledModuleLine, isBundledModuleOption } from "./bundled_modules.ts";
+import { NO_SENTINEL } from "./command_line.ts";
 import type { Config } from "./config.ts";
 import { globFiles, isGlob } from "./glob_files.ts";
 import type { ConfigValues, OptionTable } from "./options.ts";
@@ -201,9 +202,7 @@ export class Loader {
       return "AiKv has no ACL roles. Give the role's rules to each of its users as a selector, in place of role=";
     }
     if (name === "sentinel") {
-      return args.length === 0
-        ? null
-        : "sentinel directive while not in sentinel mode";
+      return args.length === 0 ? null : NO_SENTINEL;
     }
     return BAD_DIRECTIVE;
   }

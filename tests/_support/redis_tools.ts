@@ -23,6 +23,7 @@ const OTHER_PACKAGES: Readonly<Record<string, string>> = {
   "etcd": "etcd-server",
   "firefox-esr": "firefox-esr",
   "openssl": "openssl",
+  "php": "php-cli, php-predis and php-redis",
   "prometheus-redis-exporter": "prometheus-redis-exporter",
   "promtool": "prometheus",
 };

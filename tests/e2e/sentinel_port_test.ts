@@ -4,7 +4,13 @@ import assert from "node:assert/strict";
 import { Redis } from "ioredis";
 import { createSentinel } from "redis";
 import { until as waitUntil } from "../_support/contents.ts";
-import { RespClient, sleep } from "../_support/mod.ts";
+import {
+  redisBinary,
+  redisTest,
+  RespClient,
+  sleep,
+  startServer,
+} from "../_support/mod.ts";
 import { NAME, SentinelShard } from "./_sentinel_shard.ts";
 
 const WAIT_MS = 60_000;
@@ -76,3 +82,50 @@ Deno.test({
     }
   },
 });
+
+/** The fields of the first entry of each list, in their order, and whether each is a number. */
+async function layoutsAt(port: number) {
+  using client = await RespClient.connect({ port });
+  const layouts = [];
+  for (const words of [["MASTERS"], ["REPLICAS", NAME], ["SENTINELS", NAME]]) {
+    const [entry] = await client.call("SENTINEL", ...words);
+    layouts.push(entry?.map((word, at) => at % 2 ? /^\d+$/.test(word) : word));
+  }
+  return layouts;
+}
+
+redisTest(
+  "the lists have the fields of Redis's Sentinel, in its order",
+  async () => {
+    const binary = redisBinary();
+    await using master = await startServer({ binary });
+    await using _replica = await startServer({
+      binary,
+      options: ["--replicaof", `127.0.0.1 ${master.port}`],
+    });
+    using client = await master.connect();
+    // Sentinel looks for replicas when it starts, and then every ten seconds.
+    await until(
+      "the replica has come",
+      async () =>
+        String(await client.call("INFO")).includes("connected_slaves:1"),
+    );
+    const sentinel = {
+      binary,
+      config: `sentinel monitor ${NAME} 127.0.0.1 ${master.port} 2`,
+      options: ["--sentinel"],
+    };
+    await using one = await startServer(sentinel);
+    await using _other = await startServer(sentinel);
+    await using shard = await SentinelShard.start();
+    const layouts = () =>
+      Promise.all([one.port, shard.sentinelPorts[0]].map(layoutsAt));
+    await until(
+      "both know all instances",
+      async () => !(await layouts()).flat().includes(undefined),
+    );
+    const [theirs, ours] = await layouts();
+    assert.deepEqual(ours, theirs);
+    assert.equal(ours[0].length, 2 * 20);
+  },
+);

@@ -77,6 +77,7 @@ const FOLLOWED_OPTIONS = [
   "cluster-min-in-sync",
   "cluster-node-timeout",
   "cluster-replica-no-failover",
+  "replica-announced",
   "replica-priority",
   "cluster-require-full-coverage",
   "availability-zone",
@@ -242,7 +243,7 @@ export class ClusterNode implements LocalNode, Sharding {
       },
     );
     this.#offsets = new CopyOffsets(this);
-    this.sentinel = new SentinelPort(this);
+    this.sentinel = new SentinelPort(this, this.#offsets);
     this.replicaCheck = new ReplicaCheck(this);
     this.usage = new SlotUsage(server, routing);
     this.#replies = this.#newReplies(view);

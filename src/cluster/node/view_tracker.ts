@@ -333,7 +333,7 @@ export class ViewTracker {
     const isOwn = known.run === run || known.run === "";
     const ip = (isOwn && known.ip) || met?.ip || known.ip;
     const values = optionsOf(this.#server);
-    const { replicaPriority } = this.#server.config.valuesOf(
+    const { replicaAnnounced, replicaPriority } = this.#server.config.valuesOf(
       REPLICATION_OPTIONS,
     );
     const [port, tlsPort] = [values.port, values.tlsPort]
@@ -356,6 +356,8 @@ export class ViewTracker {
       nodename: values.clusterAnnounceHumanNodename ?? "",
       zone: values.availabilityZone,
       staysReplica: values.clusterReplicaNoFailover || replicaPriority === 0,
+      priority: replicaPriority,
+      isAnnounced: replicaAnnounced,
       // An entry without a run number is missing from the store.
       preferredIn: this.#preferredIn ??
         (known.run === "" ? met ?? known : known).preferredIn,

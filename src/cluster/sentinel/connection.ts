@@ -48,6 +48,7 @@ export class SentinelConnection {
   readonly session: Session;
   #sent: Promise<void> = Promise.resolve();
   #unsentBytes = 0;
+  #isExecuting = false;
 
   constructor(stream: Stream, session: Session) {
     this.stream = stream;
@@ -85,7 +86,11 @@ export class SentinelConnection {
       }
       const { args, length } = parsed;
       bytes = bytes.subarray(length);
-      if (args.length > 0) await this.send(await session.execute(args));
+      if (args.length === 0) continue;
+      this.#isExecuting = true;
+      const reply = await session.execute(args);
+      this.#isExecuting = false;
+      await this.send(reply);
     }
     return bytes;
   }
@@ -99,6 +104,11 @@ export class SentinelConnection {
       await writeAll(this.stream, bytes).catch(() => this.close());
       this.#unsentBytes -= bytes.length;
     });
+  }
+
+  closeAfterReply(): void {
+    if (this.#isExecuting) this.session.isOver = true;
+    else this.close();
   }
 
   close(): void {

@@ -1,20 +1,30 @@
 /** A shard in Sentinel's terms, and the events that lead from one state of it to the next. */
 
-import type { ClusterView, NodeView, ShardView } from "../topology/view.ts";
+import type { ClusterView, NodeView } from "../topology/view.ts";
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
 
 /** A server or a sentinel. */
-export interface Instance {
+export interface Instance extends Address {
   /** The ID of its node. */
   readonly id: string;
   readonly runId: string;
-  readonly host: string;
-  readonly port: number;
   readonly isDown: boolean;
+  /** The time since this node last heard from it. */
+  readonly silentMs: number;
+  /** The time since its health last changed. */
+  readonly steadyMs: number;
 }
 
 export interface MonitoredReplica extends Instance {
   readonly isInSync: boolean;
-  readonly mayLead: boolean;
+  /** 0 if it never leads. */
+  readonly priority: number;
+  readonly isAnnounced: boolean;
+  readonly offset: number;
 }
 
 /** Everything that the Sentinel port reports. */
@@ -38,44 +48,52 @@ interface Naming {
 /** The options and facts with which a node reads its view. */
 export interface ViewOptions extends Naming {
   readonly name: string;
-  /** Whether this node has current evidence that the shard's master serves. */
-  isLed(shard: ShardView): boolean;
+  readonly isMasterDown: boolean;
+  /** Unix time. */
+  readonly nowMs: number;
+  /** When a node was last heard; 0 if there is no link to it. */
+  heardMs(node: string): number;
+  offsetOf(node: string): number;
 }
 
-export function instanceOf(
-  { id, facts, health }: NodeView,
-  from: Naming,
-): Instance {
+export function namedAddressOf({ facts }: NodeView, from: Naming): Address {
   return {
-    id,
-    runId: facts.run,
     host: from.namesHosts && facts.hostname || facts.ip || from.localHost,
     port: from.namesTlsPorts || facts.port === 0
       ? facts.forwardingTlsPort || facts.tlsPort
       : facts.forwardingPort || facts.port,
-    isDown: health !== "online",
   };
 }
 
 export function monitoredOf(view: ClusterView, from: ViewOptions): Monitored {
+  const since = (timeMs: number): number =>
+    timeMs === 0 ? 0 : Math.max(0, Math.floor(from.nowMs - timeMs));
+  const instanceOf = (node: NodeView): Instance => ({
+    ...namedAddressOf(node, from),
+    id: node.id,
+    runId: node.facts.run,
+    isDown: node.health !== "online",
+    silentMs: node.id === view.me
+      ? 0
+      : since(from.heardMs(node.id) || node.sinceMs),
+    steadyMs: since(node.sinceMs),
+  });
   // All nodes name the same shard, and its master forwards to the others.
   const shard = view.ownerOf(0) ?? view.myShard;
-  const isLed = shard === view.ownerOf(0) && from.isLed(shard);
   return {
     name: from.name,
     epoch: shard.epoch,
-    master: { ...instanceOf(shard.master, from), isDown: !isLed },
+    master: { ...instanceOf(shard.master), isDown: from.isMasterDown },
     replicas: shard.replicas.map((node) => ({
-      ...instanceOf(node, from),
+      ...instanceOf(node),
       isInSync: shard.inSync.includes(node.id),
-      mayLead: !node.facts.staysReplica,
+      priority: node.facts.staysReplica ? 0 : node.facts.priority,
+      isAnnounced: node.facts.isAnnounced,
+      offset: from.offsetOf(node.id),
     })),
     sentinels: [...view.nodes.values()]
       .filter(({ id, facts }) => id !== view.me && facts.sentinelPort !== 0)
-      .map((node) => ({
-        ...instanceOf(node, from),
-        port: node.facts.sentinelPort,
-      })),
+      .map((node) => ({ ...instanceOf(node), port: node.facts.sentinelPort })),
   };
 }
 

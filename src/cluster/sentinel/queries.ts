@@ -10,6 +10,7 @@ import {
   NULL_ARRAY,
   OK,
   type Reply,
+  sequence,
   simple,
 } from "../topology/resp.ts";
 
@@ -19,52 +20,107 @@ export interface SentinelNode {
   readonly mayFailOver: boolean;
   readonly isStoreAvailable: boolean;
   readonly monitored: Monitored;
+  /** `cluster-failover-timeout` */
+  readonly downAfterMs: number;
+  readonly electionMsMax: number;
+  /** The connection is closed after this command. */
+  readonly isMasterUnknown: boolean;
+  /** Resolves when the election that is under way has ended, or has taken too long. */
+  readonly election: Promise<void> | undefined;
   /** Has the master offer its role to its replicas. Rejects if it cannot be reached. */
   handOver(master: string): Promise<void>;
 }
 
 const NO_SUCH_MASTER = error("ERR No such master with that name");
-/** Clients take it as a reason to ask the next sentinel. */
 const MASTER_UNKNOWN = error(
   "IDONTKNOW This node is not in touch with a master that serves",
 );
 
-function fieldsOf(
-  kind: string,
-  name: string,
-  { host, port, runId, isDown }: Instance,
-): Record<string, string> {
-  const flags = isDown ? `s_down,${kind},disconnected` : kind;
-  return { name, ip: host, port: String(port), runid: runId, flags };
+/** Numbers are sent as strings. */
+function fieldsReply(fields: Record<string, string | number>): Reply {
+  return map(Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [name, String(value)]),
+  ));
 }
 
-function masterReply(monitored: Monitored): Reply {
-  const { name, master, epoch, replicas, sentinels } = monitored;
-  return map({
-    ...fieldsOf("master", name, master),
-    "role-reported": "master",
-    "config-epoch": String(epoch),
-    "num-slaves": String(replicas.length),
-    "num-other-sentinels": String(sentinels.length),
+/**
+ * The fields of every instance, in Sentinel's order: some clients read them by position.
+ * Nodes send no pings, so any message counts as a reply to one.
+ */
+function fieldsOf(
+  kind: "master" | "slave" | "sentinel",
+  name: string,
+  { host, port, runId, isDown, silentMs, steadyMs }: Instance,
+  { downAfterMs }: SentinelNode,
+): Record<string, string | number> {
+  return {
+    name,
+    ip: host,
+    port,
+    runid: runId,
+    flags: isDown ? `s_down,${kind},disconnected` : kind,
+    "link-pending-commands": 0,
+    "link-refcount": 1,
+    "last-ping-sent": 0,
+    "last-ok-ping-reply": silentMs,
+    "last-ping-reply": silentMs,
+    ...isDown && { "s-down-time": silentMs },
+    "down-after-milliseconds": downAfterMs,
+    ...kind !== "sentinel" && {
+      "info-refresh": silentMs,
+      "role-reported": kind,
+      "role-reported-time": steadyMs,
+    },
+  };
+}
+
+function masterReply(node: SentinelNode): Reply {
+  const { name, master, epoch, replicas, sentinels } = node.monitored;
+  return fieldsReply({
+    ...fieldsOf("master", name, master, node),
+    "config-epoch": epoch,
+    "num-slaves": replicas.length,
+    "num-other-sentinels": sentinels.length,
+    // One replica starts an election, and all follow the winner at once.
+    quorum: 1,
+    "failover-timeout": node.electionMsMax,
+    "parallel-syncs": Math.max(1, replicas.length),
   });
 }
 
-function replicasReply(
-  { monitored: { master, replicas } }: SentinelNode,
-): Reply {
-  return array(replicas.map((replica) =>
-    map({
-      ...fieldsOf("slave", addressOf(replica), replica),
-      "role-reported": "slave",
+function replicasReply(node: SentinelNode): Reply {
+  const { master, replicas } = node.monitored;
+  const announced = replicas.filter(({ isAnnounced }) => isAnnounced);
+  return array(announced.map((replica) =>
+    fieldsReply({
+      ...fieldsOf("slave", addressOf(replica), replica, node),
+      "master-link-down-time": replica.isDown ? replica.steadyMs : 0,
       "master-link-status": replica.isInSync ? "ok" : "err",
       "master-host": master.host,
-      "master-port": String(master.port),
+      "master-port": master.port,
+      "slave-priority": replica.priority,
+      "slave-repl-offset": replica.offset,
+      "replica-announced": 1,
+    })
+  ));
+}
+
+function sentinelsReply(node: SentinelNode): Reply {
+  return array(node.monitored.sentinels.map((one) =>
+    fieldsReply({
+      // A sentinel's name, run ID and `SENTINEL MYID` are the same.
+      ...fieldsOf("sentinel", one.id, { ...one, runId: one.id }, node),
+      "last-hello-message": one.silentMs,
+      "voted-leader": "?",
+      "voted-leader-epoch": 0,
     })
   ));
 }
 
 function hasSuccessor({ replicas }: Monitored): boolean {
-  return replicas.some((one) => one.isInSync && one.mayLead && !one.isDown);
+  return replicas.some((one) =>
+    one.isInSync && one.priority > 0 && !one.isDown
+  );
 }
 
 function checkQuorum({ monitored, isStoreAvailable }: SentinelNode): Reply {
@@ -80,10 +136,10 @@ async function failOver(node: SentinelNode): Promise<Reply> {
   const { monitored } = node;
   if (!node.mayFailOver) {
     return error(
-      "NOPERM Set cluster-sentinel-password to allow failovers on this port, or send CLUSTER FAILOVER to a replica",
+      "NOPERM A failover on this port needs cluster-sentinel-password, or a user that may run CLUSTER FAILOVER",
     );
   }
-  if (monitored.master.isDown) return MASTER_UNKNOWN;
+  if (node.election) return error("INPROG Failover already in progress");
   if (!hasSuccessor(monitored)) {
     return error("NOGOODSLAVE No suitable replica to promote");
   }
@@ -100,21 +156,12 @@ type Subcommand = (node: SentinelNode) => Reply | Promise<Reply>;
 const NAMED = new Map<string, Subcommand>([
   [
     "get-master-addr-by-name",
-    ({ monitored: { master } }) =>
-      master.isDown ? NULL_ARRAY : array([master.host, String(master.port)]),
+    ({ monitored: { master } }) => array([master.host, String(master.port)]),
   ],
-  [
-    "master",
-    ({ monitored }) =>
-      monitored.master.isDown ? MASTER_UNKNOWN : masterReply(monitored),
-  ],
+  ["master", masterReply],
   ["replicas", replicasReply],
   ["slaves", replicasReply],
-  [
-    "sentinels",
-    ({ monitored: { sentinels } }) =>
-      array(sentinels.map((one) => map(fieldsOf("sentinel", one.id, one)))),
-  ],
+  ["sentinels", sentinelsReply],
   ["ckquorum", checkQuorum],
   ["failover", failOver],
 ]);
@@ -131,20 +178,27 @@ const HELP = [
 ];
 
 const UNNAMED = new Map<string, Subcommand>([
-  ["masters", ({ monitored }) => array([masterReply(monitored)])],
+  ["masters", (node) => array([masterReply(node)])],
   ["myid", ({ id }) => bulk(id)],
   ["help", () => array(HELP.map(simple))],
 ]);
+
+/** These wait for an election: a client that is told of no master fails its request. */
+const HELD = ["get-master-addr-by-name", "master", "masters"];
 
 export function wrongArity(name: string): Reply {
   return error(`ERR wrong number of arguments for '${name}' command`);
 }
 
-/** The reply to `SENTINEL` with these arguments. */
+/**
+ * The reply to `SENTINEL` with these arguments.
+ * @param nodeNow is called again after a wait
+ */
 export function sentinelReply(
-  node: SentinelNode,
-  [word, ...names]: readonly string[],
+  nodeNow: () => SentinelNode,
+  args: readonly string[],
 ): Reply | Promise<Reply> {
+  const [word, ...names] = args;
   const name = lowerCase(word);
   const subcommand = NAMED.get(name) ?? UNNAMED.get(name);
   if (subcommand === undefined) {
@@ -153,10 +207,17 @@ export function sentinelReply(
   if (names.length !== (NAMED.has(name) ? 1 : 0)) {
     return wrongArity(`sentinel|${name}`);
   }
-  if (names.every((one) => one === node.monitored.name)) {
-    return subcommand(node);
+  const node = nodeNow();
+  if (names.some((one) => one !== node.monitored.name)) {
+    return name === "get-master-addr-by-name" ? NULL_ARRAY : NO_SUCH_MASTER;
   }
-  return name === "get-master-addr-by-name" ? NULL_ARRAY : NO_SUCH_MASTER;
+  if (!HELD.includes(name)) return subcommand(node);
+  if (node.isMasterUnknown) {
+    // redis-py goes on after a closed connection, but not after an error.
+    return name === "masters" ? sequence([]) : MASTER_UNKNOWN;
+  }
+  return node.election?.then(() => sentinelReply(nodeNow, args)) ??
+    subcommand(node);
 }
 
 /** The lines of `INFO sentinel`. */
@@ -169,5 +230,5 @@ export function sentinelLines(monitored: Monitored): string[] {
     `slaves=${replicas.length}`,
     `sentinels=${sentinels.length + 1}`,
   ];
-  return ["sentinel_masters:1", `master0:${fields.join()}`];
+  return ["sentinel_masters:1", "sentinel_tilt:0", `master0:${fields.join()}`];
 }

@@ -3,6 +3,7 @@
  * the data: most applications ask their sentinels without any credentials.
  */
 
+import { DEFAULT_USER } from "../../acl/mod.ts";
 import { lowerCase } from "../../base/byte_string.ts";
 import { REDIS_VERSION } from "../../base/version.ts";
 import { globMatches } from "../../config/mod.ts";
@@ -31,6 +32,9 @@ const SUBSCRIPTIONS_MAX = 64;
 const CHANNEL_BYTES_MAX = 64;
 
 const NO_AUTH = error("NOAUTH Authentication required.");
+const NO_PERMISSION = error(
+  "NOPERM On this port, a user needs a password and the permission for ROLE or CLUSTER SLOTS",
+);
 const WRONG_PASSWORD = error(
   "WRONGPASS invalid username-password pair or user is disabled.",
 );
@@ -39,9 +43,10 @@ const WRONG_PASSWORD = error(
 export interface SessionParts {
   readonly clientId: number;
   hasPassword(): boolean;
-  accepts(password: string): boolean;
-  /** The node as it is now, for a client that has given the password or has not. */
-  node(isAuthenticated: boolean): SentinelNode;
+  accepts(user: string, password: string): boolean;
+  mayQuery(user: string | undefined): boolean;
+  /** The node as it is now, for a client that has authenticated as this user or has not. */
+  node(user: string | undefined): SentinelNode;
 }
 
 /** A command: the least and the most arguments behind its name, and its handler. */
@@ -59,7 +64,7 @@ export class Session {
   readonly #parts: SessionParts;
   readonly #channels = new Set<string>();
   readonly #patterns = new Set<string>();
-  #isAuthenticated = false;
+  #user: string | undefined = undefined;
   #name = "";
   readonly #commands = new Map<string, Command>([
     ["auth", [1, 2, (args) => this.#authenticate(args) ?? OK]],
@@ -69,7 +74,11 @@ export class Session {
     ["client", [1, Infinity, (args) => this.#client(args)]],
     ["info", [0, Infinity, (sections) => this.#info(sections)]],
     ["role", [0, 0, () => this.#role()]],
-    ["sentinel", [1, Infinity, (args) => sentinelReply(this.#node, args)]],
+    ["sentinel", [
+      1,
+      Infinity,
+      (args) => sentinelReply(() => this.#node, args),
+    ]],
     ...this.#subscriptionCommands("", this.#channels),
     ...this.#subscriptionCommands("p", this.#patterns),
   ]);
@@ -78,12 +87,19 @@ export class Session {
     this.#parts = parts;
   }
 
-  get #node(): SentinelNode {
-    return this.#parts.node(this.#isAuthenticated);
+  /** Undefined until the client has authenticated. */
+  get user(): string | undefined {
+    return this.#user;
   }
 
-  get #isAdmitted(): boolean {
-    return this.#isAuthenticated || !this.#parts.hasPassword();
+  get #node(): SentinelNode {
+    return this.#parts.node(this.#user);
+  }
+
+  /** Why the client may do nothing but authenticate, if so. */
+  get #refusal(): Reply | undefined {
+    if (this.#parts.mayQuery(this.#user)) return undefined;
+    return this.#user === undefined ? NO_AUTH : NO_PERMISSION;
   }
 
   get #subscriptionCount(): number {
@@ -97,7 +113,7 @@ export class Session {
     const [least, most, run] = command;
     if (args.length < least || args.length > most) return wrongArity(name);
     const isOpen = name === "auth" || name === "hello" || name === "quit";
-    return isOpen || this.#isAdmitted ? run(args) : NO_AUTH;
+    return isOpen ? run(args) : this.#refusal ?? run(args);
   }
 
   #unknown(word: string): Reply {
@@ -116,16 +132,18 @@ export class Session {
   /** The error, if there is one. */
   #authenticate(credentials: readonly string[]): Reply | undefined {
     const { hasPassword, accepts } = this.#parts;
-    const user = credentials.at(-2);
-    if (!hasPassword() && user === undefined) {
+    if (!hasPassword() && credentials.length === 1) {
       return error(
         "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
       );
     }
-    if ((user ?? "default") !== "default") return WRONG_PASSWORD;
-    if (!hasPassword()) return undefined;
-    if (!accepts(credentials.at(-1)!)) return WRONG_PASSWORD;
-    this.#isAuthenticated = true;
+    const user = credentials.at(-2) ?? DEFAULT_USER;
+    // Any password does, and so it proves nothing.
+    const isAnonymous = user === DEFAULT_USER && !hasPassword();
+    if (!isAnonymous && !accepts(user, credentials.at(-1)!)) {
+      return WRONG_PASSWORD;
+    }
+    this.#user = isAnonymous ? undefined : user;
     return undefined;
   }
 
@@ -145,7 +163,8 @@ export class Session {
         name = options.shift()!;
       } else return error(`ERR Syntax error in HELLO option '${option}'`);
     }
-    if (!this.#isAdmitted) return NO_AUTH;
+    const refusal = this.#refusal;
+    if (refusal !== undefined) return refusal;
     this.#name = name;
     this.protocol = version === "3" ? 3 : 2;
     return map({
@@ -175,6 +194,11 @@ export class Session {
       case "setname 1":
         this.#name = args[0];
         return OK;
+      case "setinfo 2":
+        // No command of this port lists clients, so the value is not kept.
+        return /^lib-(name|ver)$/i.test(args[0])
+          ? OK
+          : error(`ERR Unrecognized option '${args[0]}'`);
       default:
         return error(`ERR unknown subcommand '${word}' on a Sentinel port`);
     }
@@ -240,7 +264,7 @@ export class Session {
 
   /** The messages that this client gets for an event, if any. */
   messagesOf(channel: string, message: string): Reply {
-    if (!this.#isAdmitted) return sequence([]);
+    if (this.#refusal !== undefined) return sequence([]);
     return sequence([
       ...this.#channels.has(channel)
         ? [push(["message", channel, message])]

@@ -23,6 +23,9 @@ export interface NodeFacts {
   readonly zone: string;
   /** It only leads if it is told to (`cluster-replica-no-failover`). */
   readonly staysReplica: boolean;
+  /** `replica-priority` and `replica-announced`, for Sentinel's clients. */
+  readonly priority: number;
+  readonly isAnnounced: boolean;
   /** ID of the shard whose preferred master it is; empty if there is none. Only tools use it. */
   readonly preferredIn: string;
   /** Random number of the process: another one after each start. */
@@ -48,6 +51,8 @@ export const UNKNOWN_FACTS: NodeFacts = {
   nodename: "",
   zone: "",
   staysReplica: false,
+  priority: 100,
+  isAnnounced: true,
   preferredIn: "",
   run: "",
   fencedRun: "",

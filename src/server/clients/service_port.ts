@@ -58,6 +58,7 @@ export class ServicePort {
   }
 
   /** False if it cannot listen, and the log says why. */
+  /** Follows a change of `port` that no option has caused. False as for `open`. */
   reopen(): boolean {
     const parts = this.#parts;
     const kind = parts.isTls() ? "tls" : "tcp";

@@ -60,7 +60,6 @@ const BAD_LINES = [
   "user",
   "include",
   "loadmodule",
-  "sentinel monitor x",
   "a.b",
   "list-max-ziplist-entries 1",
   "lua-replicate-commands yes\nport x",
@@ -338,4 +337,15 @@ redisTest("CONFIG REWRITE writes the same lines", async () => {
   const text = await Deno.readTextFile(`${ours}/redis.conf`);
   assert.deepEqual(split(text.replaceAll(ours, theirs)), split(content));
   assert(text.includes("user alice on nopass"), "users stay without an ACL");
+});
+
+Deno.test("a sentinel.conf is refused with what replaces it", async () => {
+  const directory = await temporaryDirectory();
+  const lines = "port 26379\nSENTINEL monitor mymaster 127.0.0.1 6379 2\n";
+  await Deno.writeTextFile(`${directory}/sentinel.conf`, lines);
+  for (const args of [["sentinel.conf"], ["sentinel.conf", "--sentinel"]]) {
+    const result = startUp(newConfig(directory).config, args, HOOKS);
+    assert.equal(result.exitCode, 1);
+    assert.match(result.stderr, /aikv-cluster serve.*cluster-sentinel-port/);
+  }
 });

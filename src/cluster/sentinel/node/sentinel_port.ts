@@ -1,46 +1,70 @@
 /** `cluster-sentinel-port`: a node tells clients that are configured for Sentinel where the master is. */
 
 import { hostOf } from "../../../base/address.ts";
-import { toBytes } from "../../../base/byte_string.ts";
 import type { Stream } from "../../../base/interfaces.ts";
-import { equalsDigest, sha256Hex } from "../../../base/sha256.ts";
-import { Replication } from "../../../replication/node/replication.ts";
 import { ServicePort } from "../../../server/clients/service_port.ts";
+import type { CopyOffsets } from "../../node/copy_offsets.ts";
 import type { LocalNode } from "../../node/local_node.ts";
 import { optionsOf, SENTINEL_PORT_OPTION } from "../../options.ts";
-import type { ShardView } from "../../topology/view.ts";
 import { SentinelConnection } from "../connection.ts";
 import { eventsBetween, type Monitored, monitoredOf } from "../monitored.ts";
 import type { SentinelNode } from "../queries.ts";
 import { Session } from "../session.ts";
 import { FormerClients } from "./former_clients.ts";
+import { type MasterState, MasterWatch } from "./master_watch.ts";
+import { SentinelAccess } from "./sentinel_access.ts";
 
 /** The request with which any node has the master hand over. */
 const HAND_OVER = "hand-over";
 /** Stands in events for a node that has no address because nobody has met it. */
 const LOOPBACK = "127.0.0.1";
+/** The state is polled so often while replies wait for an election. */
+const ELECTION_POLL_MS = 20;
+/** The port is tried again after so long, if another process has taken it. */
+const RETRY_MS = 5000;
 
-/** Listens on the Sentinel port, and tells its subscribers of changes. */
+/**
+ * Listens on the Sentinel port, and tells its subscribers of changes. A node that does not know
+ * the master closes the port: no reply makes every library ask its next sentinel, and a refused
+ * connection does.
+ */
 export class SentinelPort {
   readonly #node: LocalNode;
+  readonly #offsets: CopyOffsets;
   readonly #port: ServicePort;
+  readonly #access: SentinelAccess;
+  readonly #watch: MasterWatch;
   readonly #connections = new Set<SentinelConnection>();
   readonly #formerClients: FormerClients;
   /** The state that events have reported; undefined while nobody is connected. */
   #published: Monitored | undefined = undefined;
   #clientCount = 0;
+  /** The port is first opened in any case, so that a conflict stops the start. */
+  #state: MasterState = "recorded";
+  #election: PromiseWithResolvers<void> | undefined = undefined;
+  #cancelPoll: (() => void) | undefined = undefined;
+  #retryMs = Infinity;
+  #isClosed = false;
 
-  constructor(node: LocalNode) {
+  constructor(node: LocalNode, offsets: CopyOffsets) {
     const { server, links } = node;
     const values = optionsOf(server);
     this.#node = node;
+    this.#offsets = offsets;
+    this.#access = new SentinelAccess(server);
+    this.#watch = new MasterWatch(node);
     this.#formerClients = new FormerClients(server);
     this.#port = new ServicePort(server, {
       name: "Sentinel",
-      port: () => values.clusterSentinelPort,
+      port: () => this.#state === "unknown" ? 0 : values.clusterSentinelPort,
       log: server.log.cluster,
       isTls: () => values.clusterSentinelTls,
       onStream: (stream) => this.#accept(stream),
+    });
+    server.events.on("usersChanged", () => {
+      for (const connection of this.#connections) {
+        if (this.#access.isDeleted(connection.session.user)) connection.close();
+      }
     });
     links.answer(HAND_OVER, async (_, { node: from }) => {
       if (!node.view.nodes.has(from)) throw new Error("unknown node");
@@ -51,10 +75,6 @@ export class SentinelPort {
       }
       return "";
     });
-  }
-
-  get #isOn(): boolean {
-    return optionsOf(this.#node.server).clusterSentinelPort !== 0;
   }
 
   /** False if it cannot listen, and the log says why. */
@@ -70,19 +90,16 @@ export class SentinelPort {
 
   #accept(stream: Stream): void {
     const { server } = this.#node;
-    const values = optionsOf(server);
-    const hasPassword = (): boolean => Boolean(values.clusterSentinelPassword);
-    const leave = server.clients.admitGuest(stream, hasPassword());
+    const access = this.#access;
+    if (this.#state === "unknown") return stream.close();
+    const leave = server.clients.admitGuest(stream, access.hasPassword);
     if (leave === undefined) return;
     const session = new Session({
       clientId: ++this.#clientCount,
-      hasPassword,
-      accepts: (password) =>
-        equalsDigest(
-          sha256Hex(toBytes(password)),
-          sha256Hex(toBytes(values.clusterSentinelPassword!)),
-        ),
-      node: (isAuthenticated) => this.#nodeFor(stream, isAuthenticated),
+      hasPassword: () => access.hasPassword,
+      accepts: (user, password) => access.accepts(stream, user, password),
+      mayQuery: (user) => access.mayQuery(user),
+      node: (user) => this.#nodeFor(stream, user),
     });
     const connection = new SentinelConnection(stream, session);
     this.#connections.add(connection);
@@ -93,49 +110,82 @@ export class SentinelPort {
     });
   }
 
-  #nodeFor(stream: Stream, isAuthenticated: boolean): SentinelNode {
+  #nodeFor(stream: Stream, user: string | undefined): SentinelNode {
     const { server, view, health, links } = this.#node;
-    const { isEnabled, isPasswordFree, runsEverything } =
-      server.access.users.default;
+    this.#followMaster();
     return {
       id: view.me,
-      // The port allows unauthenticated clients no more than the server does.
-      mayFailOver: isAuthenticated ||
-        isEnabled && isPasswordFree && runsEverything,
+      mayFailOver: this.#access.mayFailOver(user),
       isStoreAvailable: health.storeState === "available",
       monitored: this.#monitoredAt(hostOf(stream.localAddress)),
+      downAfterMs: optionsOf(server).clusterFailoverTimeout,
+      electionMsMax: this.#watch.electionMsMax,
+      isMasterUnknown: this.#state === "unknown",
+      election: this.#election?.promise,
       handOver: async (master) => void await links.ask(master, HAND_OVER, ""),
     };
   }
 
   #monitoredAt(localHost: string): Monitored {
-    const values = optionsOf(this.#node.server);
-    return monitoredOf(this.#node.view, {
+    const { server, view, links } = this.#node;
+    const values = optionsOf(server);
+    const master = view.ownerOf(0)?.master;
+    const mayServe = this.#state === "recorded" &&
+      master?.health === "online" && master.id !== view.me;
+    return monitoredOf(view, {
       name: values.clusterSentinelName,
       namesHosts: values.clusterPreferredEndpointType === "hostname",
       // A client that asks over TLS connects to the master in the same way.
       namesTlsPorts: values.tlsReplication ||
         values.clusterSentinelTls && values.tlsPort !== 0,
       localHost,
-      isLed: this.#isLed,
+      isMasterDown: this.#state !== "serving" && !mayServe,
+      nowMs: server.clock.nowMs(),
+      heardMs: (id) => links.heardMs(id),
+      offsetOf: (id) =>
+        id === view.me ? this.#offsets.own : this.#offsets.of(id),
     });
   }
 
-  /** A node that is cut off keeps its last view, and must not send clients to that master. */
-  readonly #isLed = (monitored: ShardView): boolean => {
-    const { view, shard, health, server } = this.#node;
-    if (monitored !== view.myShard) {
-      return health.storeState === "available" &&
-        monitored.master.health === "online";
+  /** Opens and closes the port, and holds and releases replies. */
+  #followMaster(): void {
+    if (this.#isClosed) return;
+    const { server } = this.#node;
+    const wasUnknown = this.#state === "unknown";
+    this.#state = this.#watch.poll();
+    const isUnknown = this.#state === "unknown";
+    if (isUnknown !== wasUnknown) {
+      server.log.cluster.notice(
+        isUnknown
+          ? "This node does not know the master, and closes its Sentinel port so that clients ask another node"
+          : "This node knows the master, and opens its Sentinel port",
+      );
     }
-    if (view.isMaster) return shard.holdsLease;
-    const state = server.get(Replication).master?.state;
-    return state === "connected" || state === "sync";
-  };
+    const nowMs = server.clock.monotonicMs();
+    if (isUnknown !== wasUnknown || nowMs >= this.#retryMs) {
+      this.#retryMs = this.#port.reopen() ? Infinity : nowMs + RETRY_MS;
+    }
+    if (isUnknown) {
+      for (const connection of this.#connections) connection.closeAfterReply();
+    }
+    if (this.#state !== "electing") return this.#releaseReplies();
+    this.#election ??= Promise.withResolvers();
+    this.#cancelPoll ??= server.setTimer(() => {
+      this.#cancelPoll = undefined;
+      this.#followMaster();
+    }, ELECTION_POLL_MS);
+  }
+
+  #releaseReplies(): void {
+    this.#election?.resolve();
+    this.#election = undefined;
+  }
 
   /** To be called with each view, and by the cron for what no view shows. */
   follow(): void {
-    if (!this.#isOn) return;
+    const isOn = optionsOf(this.#node.server).clusterSentinelPort !== 0;
+    if (!isOn && this.#connections.size === 0) return;
+    this.#followMaster();
     const { view, health } = this.#node;
     this.#formerClients.follow(
       view.ownerOf(0)?.master.id === view.me && !health.isOutage,
@@ -159,7 +209,10 @@ export class SentinelPort {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#cancelPoll?.();
     for (const connection of this.#connections) connection.close();
+    this.#releaseReplies();
     await this.#port.close();
   }
 }

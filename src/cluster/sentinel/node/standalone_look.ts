@@ -9,7 +9,7 @@ import type { StandaloneLook } from "../../../framework/services.ts";
 import { NODE_USER } from "../../bus/node_login.ts";
 import type { ClusterView } from "../../topology/view.ts";
 import { CLUSTER_VIEW_NAMES } from "../cluster_view_names.ts";
-import { instanceOf } from "../monitored.ts";
+import { namedAddressOf } from "../monitored.ts";
 
 /**
  * Undefined if the client sees the cluster. So do all clients of a node that has no separate
@@ -28,7 +28,7 @@ export function standaloneLookOf(
     !isNamed || user.name === NODE_USER || CLUSTER_VIEW_NAMES.includes(name)
   ) return undefined;
   return {
-    master: instanceOf(view.myShard.master, {
+    master: namedAddressOf(view.myShard.master, {
       namesHosts,
       namesTlsPorts: isTls,
       localHost: hostOf(localAddress),

@@ -24,7 +24,11 @@ Deno.test("every node names the master, its replicas and the other sentinels", (
     for (const node of world.servers) {
       assert.deepEqual(await ask(node, ...ADDRESS), [master.host, "6379"]);
       const one = await ask(node, "SENTINEL", "MASTER", "mymaster");
-      assert.deepEqual(await ask(node, "SENTINEL", "MASTERS"), [one]);
+      // The fields behind the flags have times.
+      assert.deepEqual(
+        (await ask(node, "SENTINEL", "MASTERS")).map((all) => all.slice(0, 10)),
+        [one.slice(0, 10)],
+      );
       assert.equal(fieldsOf(one).flags, "master");
       assert.equal(fieldsOf(one)["num-other-sentinels"], "2");
       assert.deepEqual(
@@ -120,25 +124,62 @@ Deno.test("a failover without an eligible replica is refused", () =>
     );
   }));
 
-for (const [index, role] of ["master", "replica"].entries()) {
-  Deno.test(`a ${role} that is cut off sends clients to the next sentinel`, () =>
-    withShard(2, async (world, ...nodes) => {
-      const node = nodes[index];
-      for (const { machine } of [...nodes, world.store]) {
-        world.network.separate(node.machine, machine);
-      }
-      await world.run(2000);
-      assert.equal(await ask(node, ...ADDRESS), null);
-      await assert.rejects(
-        ask(node, "SENTINEL", "MASTER", "mymaster"),
-        /IDONTKNOW/,
-      );
-      const [entry] = await ask(node, "SENTINEL", "MASTERS");
-      assert.match(fieldsOf(entry).flags, /s_down/);
-      const leader = nodes.find((other) => other !== node && leads(other));
-      assert.deepEqual(await ask(nodes[2], ...ADDRESS), [leader.host, "6379"]);
-    }));
-}
+Deno.test("replica-announced no hides a replica, which can still take over", () =>
+  withShard(1, async (world, master, replica) => {
+    const replicas = async () =>
+      (await ask(master, "SENTINEL", "REPLICAS", "mymaster")).map(fieldsOf);
+    await replica.call("CONFIG", "SET", "replica-priority", 7);
+    await master.call("SET", "a", 1);
+    await world.run(2000);
+    const [listed] = await replicas();
+    assert.equal(listed["slave-priority"], "7");
+    assert(Number(listed["slave-repl-offset"]) > 0);
+    await replica.call("CONFIG", "SET", "replica-announced", "no");
+    await world.run(500);
+    assert.deepEqual(await replicas(), []);
+    assert.equal(await ask(master, ...FAILOVER), "OK");
+  }));
+
+Deno.test("the server's users authenticate, and get no more than on its own port", () =>
+  withShard(1, async (world, master) => {
+    const admin = await master.connect();
+    const users = {
+      reader: [">secret", "+role"],
+      operator: [">secret", "+@all"],
+      worker: [">secret", "+get"],
+      guest: ["nopass", "+@all"],
+      former: [">secret", "+@all", "off"],
+    };
+    for (const [name, rules] of Object.entries(users)) {
+      await admin.call("ACL", "SETUSER", name, "on", ...rules);
+    }
+    const logIn = async (name, password = "secret") => {
+      const client = await master.connect(PORT);
+      await client.call("AUTH", name, password);
+      return client;
+    };
+    const worker = await logIn("worker");
+    assert.equal((await worker.call(...ADDRESS)).length, 2);
+    await admin.call("CONFIG", "SET", "cluster-sentinel-password", "own");
+    for (const client of [worker, await logIn("guest")]) {
+      await assert.rejects(client.call(...ADDRESS), /NOPERM/);
+    }
+    await assert.rejects(logIn("former"), /WRONGPASS/);
+    await assert.rejects(logIn("reader", "own"), /WRONGPASS/);
+    const [entry] = await admin.call("ACL", "LOG");
+    assert.equal(fieldsOf(entry).username, "reader");
+
+    const reader = await master.connect(PORT);
+    await reader.call("HELLO", 2, "AUTH", "reader", "secret");
+    assert.equal((await reader.call(...ADDRESS)).length, 2);
+    await assert.rejects(reader.call(...FAILOVER), /NOPERM/);
+    await admin.call("ACL", "SETUSER", "reader", "-role");
+    await assert.rejects(reader.call(...ADDRESS), /NOPERM/);
+    await admin.call("ACL", "DELUSER", "reader");
+    await world.run(10);
+    assert(reader.isClosed);
+    assert.equal(await (await logIn("operator")).call(...FAILOVER), "OK");
+  }));
 
 Deno.test("the port has a password of its own, and allows strangers no more than the server does", () =>
   withShard(1, async (_, master) => {

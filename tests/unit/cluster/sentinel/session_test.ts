@@ -6,7 +6,8 @@ function newSession() {
   return new Session({
     clientId: 1,
     hasPassword: () => true,
-    accepts: (password) => password === "right",
+    accepts: (user, password) => user === "default" && password === "right",
+    mayQuery: (user) => user !== undefined,
     node: () => assert.fail("it has looked at the cluster"),
   });
 }
