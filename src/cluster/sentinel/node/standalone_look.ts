@@ -17,16 +17,16 @@ import { namedAddressOf } from "../monitored.ts";
  */
 export function standaloneLookOf(
   view: ClusterView,
-  { localAddress, isTls, name, user }: Client,
+  { localAddress, isTls, isConsole, name, user }: Client,
   namesHosts: boolean,
 ): StandaloneLook | undefined {
   const { facts } = view.nodes.get(view.me)!;
   const namedPort = isTls ? facts.forwardingTlsPort : facts.forwardingPort;
   const isNamed = namedPort !== 0 && localAddress.endsWith(`:${namedPort}`) &&
     view.nodes.values().some((node) => node.facts.sentinelPort !== 0);
-  if (
-    !isNamed || user.name === NODE_USER || CLUSTER_VIEW_NAMES.includes(name)
-  ) return undefined;
+  const isTool = isConsole || user.name === NODE_USER ||
+    CLUSTER_VIEW_NAMES.includes(name);
+  if (!isNamed || isTool) return undefined;
   return {
     master: namedAddressOf(view.myShard.master, {
       namesHosts,
