@@ -31,11 +31,11 @@ LABEL org.opencontainers.image.title="AiKv" \
 
 # The user has the numbers that the server's has in the images of Redis and Valkey:
 # their volumes fit. Probes and scripts ask for redis-cli, or for valkey-cli.
-# `aikv-cluster serve` runs etcd.
+# `aikv-cluster serve`, Compose and the Helm chart run etcd.
 RUN groupadd --system --gid 999 aikv \
   && useradd --system --uid 999 --gid aikv --home-dir /data --no-create-home aikv \
   && apt-get update \
-  && apt-get install --yes --no-install-recommends redis-tools etcd-server \
+  && apt-get install --yes --no-install-recommends redis-tools etcd-server etcd-client \
   && rm -rf /var/lib/apt/lists/* \
   && ln -s redis-cli /usr/bin/valkey-cli \
   && mkdir /data \
@@ -50,6 +50,7 @@ COPY --from=build /app/console/dist ./console/dist
 COPY --from=build /app/wasm/aikv.wasm /app/wasm/aikv_lsm.wasm /app/wasm/aikv_search.wasm /app/wasm/constants.ts ./wasm/
 COPY --from=build /app/node_modules ./node_modules
 COPY deploy/docker/entrypoint.sh /usr/local/bin/docker-entrypoint.sh
+COPY deploy/docker/etcd.sh ./deploy/docker/
 COPY deploy/docker/aikv-cluster.sh ./as-user/aikv-cluster
 RUN ln -s aikv-server bin/redis-server && ln -s aikv-server bin/valkey-server
 

@@ -12,11 +12,13 @@
 #
 # The ports are published on this machine only. Before you change that, set a
 # password: --requirepass, and --masterauth for the replica. The six nodes take theirs
-# from AIKV_PASSWORD, and need an AIKV_CLUSTER_SECRET of your own.
+# from AIKV_PASSWORD.
 #
 # deploy/docker/high-availability.yml has a master with two replicas instead.
 # docs/operating/containers.md says more.
 name: aikv
+
+x-credentials: &credentials credentials:/etc/aikv/credentials:ro
 
 x-node: &node # The service `aikv` builds it.
   image: aikv
@@ -24,7 +26,11 @@ x-node: &node # The service `aikv` builds it.
   configs: [{ source: node, target: /etc/aikv/node.conf }]
   # The name of all nodes together, for clients in other containers.
   networks: { default: { aliases: [nodes] } }
-  depends_on: [etcd1, etcd2, etcd3]
+  depends_on:
+    credentials: { condition: service_completed_successfully }
+    etcd1: { condition: service_started }
+    etcd2: { condition: service_started }
+    etcd3: { condition: service_started }
   restart: unless-stopped
   stop_grace_period: 2m
   healthcheck:
@@ -42,12 +48,19 @@ x-node: &node # The service `aikv` builds it.
     start_period: 1m
 
 x-etcd: &etcd
-  image: aikv-etcd:3.4
+  image: aikv
   pull_policy: never
+  user: "999:999"
+  command: [/app/deploy/docker/etcd.sh]
+  depends_on:
+    credentials: { condition: service_completed_successfully }
   restart: unless-stopped
 
 x-members: &members
-  ETCD_INITIAL_CLUSTER: etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+  ETCD_INITIAL_CLUSTER: etcd1=https://etcd1:2381,etcd2=https://etcd2:2381,etcd3=https://etcd3:2381
+  ETCDCTL_CACERT: /etc/aikv/credentials/authorities.crt
+  ETCDCTL_CERT: /etc/aikv/credentials/own.crt
+  ETCDCTL_KEY: /etc/aikv/credentials/own.key
 
 services:
   aikv: &server
@@ -86,32 +99,32 @@ services:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node1]
     ports: ["127.0.0.1:7001:6379"]
-    volumes: ["node1:/data"]
+    volumes: ["node1:/data", *credentials]
   node2:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node2]
     ports: ["127.0.0.1:7002:6379"]
-    volumes: ["node2:/data"]
+    volumes: ["node2:/data", *credentials]
   node3:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node3]
     ports: ["127.0.0.1:7003:6379"]
-    volumes: ["node3:/data"]
+    volumes: ["node3:/data", *credentials]
   node4:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node4]
     ports: ["127.0.0.1:7004:6379"]
-    volumes: ["node4:/data"]
+    volumes: ["node4:/data", *credentials]
   node5:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node5]
     ports: ["127.0.0.1:7005:6379"]
-    volumes: ["node5:/data"]
+    volumes: ["node5:/data", *credentials]
   node6:
     <<: *node
     command: [/etc/aikv/node.conf, --cluster-announce-ip, node6]
     ports: ["127.0.0.1:7006:6379"]
-    volumes: ["node6:/data"]
+    volumes: ["node6:/data", *credentials]
 
   # Forms the cluster unless it is formed, and exits. The shards are those that
   # `redis-cli --cluster create` makes of node1 to node6.
@@ -126,19 +139,36 @@ services:
     environment: [AIKV_PASSWORD]
     depends_on: [node1, node2, node3, node4, node5, node6]
 
+  # Generates the secret of the nodes and of etcd unless there is one, and exits.
+  credentials:
+    image: aikv
+    pull_policy: never
+    user: "999:999"
+    command:
+      - sh
+      - -ec
+      - |
+          [ ! -e secret.conf ] || exit 0
+          umask 0077
+          head -c 33 /dev/urandom | base64 > secret
+          aikv-cluster certificates --secret-file secret --dir . --hosts etcd1,etcd2,etcd3,127.0.0.1
+          sed -i 's/^/cluster-secret /' secret
+          sync secret
+          mv secret secret.conf
+    volumes: ["credentials:/data"]
+
   etcd1:
     <<: *etcd
-    build: deploy/docker/etcd
     environment: { <<: *members, ETCD_NAME: etcd1 }
-    volumes: ["etcd1:/data"]
+    volumes: ["etcd1:/data", *credentials]
   etcd2:
     <<: *etcd
     environment: { <<: *members, ETCD_NAME: etcd2 }
-    volumes: ["etcd2:/data"]
+    volumes: ["etcd2:/data", *credentials]
   etcd3:
     <<: *etcd
     environment: { <<: *members, ETCD_NAME: etcd3 }
-    volumes: ["etcd3:/data"]
+    volumes: ["etcd3:/data", *credentials]
 
 configs:
   node:
@@ -150,8 +180,9 @@ configs:
       masterauth "${AIKV_PASSWORD:-}"
       metrics-port 9121
       cluster-enabled yes
-      cluster-store etcd://etcd1,etcd2,etcd3/aikv
-      cluster-secret "${AIKV_CLUSTER_SECRET:-only for one machine}"
+      include /etc/aikv/credentials/secret.conf
+      cluster-certificates /etc/aikv/credentials
+      cluster-store etcds://etcd1,etcd2,etcd3/aikv?cacert=/etc/aikv/credentials/authorities.crt&cert=/etc/aikv/credentials/own.crt&key=/etc/aikv/credentials/own.key
       cluster-forward yes
       cluster-direct-port-offset 5000
       cluster-allow-replica-migration no
@@ -160,6 +191,7 @@ volumes:
   data:
   replica:
   cluster:
+  credentials:
   node1:
   node2:
   node3:

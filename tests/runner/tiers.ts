@@ -143,6 +143,8 @@ export const NOT_QUICK: readonly string[] = [
 export const SOAK: Readonly<Record<string, string>> = {
   "e2e/bench_aging":
     "ages real servers with ten times the benchmark's data; property/aging simulates it in CI",
+  "e2e/deploy/chart_secret":
+    "restarts a cluster and its etcd three times; chart_one_shard runs the chart in CI",
   "e2e/deploy/chart_shards":
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":

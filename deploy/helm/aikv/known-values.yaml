@@ -107,6 +107,7 @@ cluster:
   topologyKey: any
   directPortOffset: count
   secret: any
+  alternateSecret: any
   existingSecret: any
   drainSeconds: count
   job:
@@ -117,9 +118,6 @@ cluster:
   etcd:
     url: any
     existingSecret: any
-    image:
-      repository: any
-      tag: any
     storage:
       size: quantity
       className: any

@@ -75,6 +75,7 @@ networkPolicy: {}
 # in valkeyConfig must be at least that much below the memory limit: 256mb for
 # 512Mi, 1750mb for 2Gi. Above 3 GiB of data, leave another 1 GB.
 resources: {}
+# Those of the init containers. In a cluster they run Deno, and need 150 MB.
 initResources: {}
 
 # Each can be replaced by a probe of your own: customProbe.
@@ -193,10 +194,13 @@ cluster:
   topologyKey: kubernetes.io/hostname
   # Cluster-aware clients and replicas use port 6379 plus this; 0 for no such port.
   directPortOffset: 5000
-  # With which nodes authenticate each other, at least 16 characters. If empty, one is
-  # generated at the first installation and stays.
+  # The certificates of the nodes and of etcd are derived from it. At least 32 random
+  # characters. If empty, one is generated at the first installation and stays.
   secret: ""
-  # Instead: an existing secret with the key cluster-secret.
+  # A second secret that is accepted while the secret is being changed.
+  alternateSecret: ""
+  # Instead of both: an existing secret with the key cluster-secret, and optionally
+  # cluster-secret-alternate.
   existingSecret: ""
   # Seconds for which a pod that is being deleted keeps serving, after it has handed
   # its shard to a replica, so that Services and clients learn of both.
@@ -216,15 +220,12 @@ cluster:
     url: ""
     # Instead, for a URL with a password: an existing secret with the key cluster-store.
     existingSecret: ""
-    image:
-      # Built from deploy/docker/etcd, and in the same registry as the server's image.
-      repository: aikv-etcd
-      tag: "3.4"
     storage:
       size: 4Gi
       className: ""
     resources: {}
 
+# TLS for clients. The nodes of a cluster always use it among themselves.
 tls:
   enabled: false
   # A secret with these keys.

@@ -1,6 +1,7 @@
 /** Runs what `docker-compose config` renders, as `docker compose` would. */
 
 import { strict as assert } from "node:assert";
+import { earlierRelease } from "../../_support/earlier_release.ts";
 import { repositoryRoot } from "../../_support/mod.ts";
 import {
   type Container,
@@ -9,15 +10,21 @@ import {
   run,
   type Variables,
 } from "./_engine.ts";
+import { EARLIER_TAG } from "./_scenario.ts";
 
 interface Service {
   readonly image: string;
   readonly command: readonly string[] | null;
   readonly environment?: Readonly<Record<string, string | null>>;
-  readonly volumes?: readonly { source: string; target: string }[];
+  readonly user?: string;
+  readonly volumes?: readonly {
+    source: string;
+    target: string;
+    read_only?: boolean;
+  }[];
   readonly configs?: readonly { source: string; target: string }[];
   readonly networks: { readonly default: { aliases?: string[] } | null };
-  readonly depends_on?: Readonly<Record<string, unknown>>;
+  readonly depends_on?: Readonly<Record<string, { condition: string }>>;
   readonly healthcheck?: { readonly test: readonly string[] };
   readonly restart?: string;
 }
@@ -48,6 +55,21 @@ export async function renderProject(
   return JSON.parse(stdout);
 }
 
+/** Renders the `docker-compose.yml` of the earlier release, with that release's image. */
+export async function renderEarlier(env: Variables = {}): Promise<Project> {
+  const checkout = earlierRelease() ?? repositoryRoot;
+  const project = await renderProject(
+    [],
+    env,
+    `${checkout}/docker-compose.yml`,
+  );
+  for (const [name, service] of Object.entries(project.services)) {
+    if (service.image !== "aikv") continue;
+    project.services[name] = { ...service, image: `aikv:${EARLIER_TAG}` };
+  }
+  return project;
+}
+
 export class Compose {
   project: Project;
   readonly #engine: Engine;
@@ -68,19 +90,27 @@ export class Compose {
    */
   async up(names = Object.keys(this.project.services)): Promise<void> {
     // Nodes are healthy only after `setup`, which comes last, and tells why if they are not.
-    for (const name of this.start(names).toReversed()) await this.#isUp(name);
+    for (const name of (await this.start(names)).toReversed()) {
+      if (this.#containers.has(name)) await this.#isUp(name);
+    }
   }
 
   /** `docker compose up --detach`; returns the names of all services concerned. */
-  start(names: readonly string[]): string[] {
-    return names.flatMap((name) => {
+  async start(names: readonly string[]): Promise<string[]> {
+    const started = new Set<string>();
+    const visit = async (name: string): Promise<void> => {
+      if (started.has(name)) return;
       const { depends_on = {} } = this.project.services[name];
-      const missing = Object.keys(depends_on)
-        .filter((other) => !this.#containers.has(other));
-      const started = this.start(missing);
+      for (const [other, { condition }] of Object.entries(depends_on)) {
+        if (!this.#containers.has(other)) await visit(other);
+        const isAwaited = condition === "service_completed_successfully";
+        if (isAwaited && this.#containers.has(other)) await this.#isUp(other);
+      }
       if (!this.#containers.has(name)) this.#create(name);
-      return [...started, name];
-    });
+      started.add(name);
+    };
+    for (const name of names) await visit(name);
+    return [...started];
   }
 
   #create(name: string): void {
@@ -91,9 +121,10 @@ export class Compose {
       Deno.writeTextFileSync(path, this.project.configs[source].content);
       return { source: path, target, isReadOnly: true };
     });
-    const volumes = (service.volumes ?? []).map(({ source, target }) => ({
-      source: engine.volume(source),
-      target,
+    const volumes = (service.volumes ?? []).map((volume) => ({
+      source: engine.volume(volume.source),
+      target: volume.target,
+      isReadOnly: volume.read_only,
     }));
     const variables = Object.entries(service.environment ?? {})
       .filter((pair): pair is [string, string] => pair[1] !== null);
@@ -103,6 +134,7 @@ export class Compose {
         name,
         image: service.image,
         network: engine.connect(),
+        user: service.user,
         args: service.command ?? [],
         variables: Object.fromEntries(variables),
         mounts: [...volumes, ...configs],
@@ -149,6 +181,18 @@ export class Compose {
   async stop(name: string): Promise<void> {
     await this.container(name).stop(GRACE_MS);
     this.#remove(name);
+  }
+
+  /** `docker compose down`, which stops a service before those that it depends on. */
+  async down(): Promise<void> {
+    while (this.#containers.size > 0) {
+      const names = [...this.#containers.keys()];
+      const needed = names.flatMap((name) =>
+        Object.keys(this.project.services[name].depends_on ?? {})
+      );
+      const free = names.filter((name) => !needed.includes(name));
+      await Promise.all(free.map((name) => this.stop(name)));
+    }
   }
 
   /** Containers vanish without a word to anybody, as when their machine loses power. */

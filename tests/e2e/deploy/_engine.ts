@@ -6,7 +6,7 @@
 
 import { strict as assert } from "node:assert";
 import { dirname } from "node:path";
-import { repositoryRoot, sleep } from "../../_support/mod.ts";
+import { sleep } from "../../_support/mod.ts";
 import {
   hostNumberOf,
   Namespaces,
@@ -149,12 +149,6 @@ export class Engine implements AsyncDisposable {
 
   constructor() {
     this.setNames([]);
-    const etcd = `${repositoryRoot}/deploy/docker/etcd`;
-    this.#define(
-      "aikv-etcd:3.4",
-      `${etcd}/Dockerfile`,
-      `${etcd}/entrypoint.sh`,
-    );
   }
 
   /** Gives names to the image of a built checkout, with Deno's cache filled as in its Dockerfile. */
@@ -175,6 +169,15 @@ export class Engine implements AsyncDisposable {
             isReadOnly: true,
           },
         ],
+      );
+    }
+    // Release 0.6.0 has a second image.
+    const etcd = `${checkout}/deploy/docker/etcd`;
+    if (exists(etcd)) {
+      this.#define(
+        "aikv-etcd:3.4",
+        `${etcd}/Dockerfile`,
+        `${etcd}/entrypoint.sh`,
       );
     }
     await this.runToEnd({

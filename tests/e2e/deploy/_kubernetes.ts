@@ -168,6 +168,13 @@ export class Kubernetes implements AsyncDisposable {
     this.#publishNames();
   }
 
+  /** `kubectl scale --replicas=0` of the servers; the next `deploy` brings them back. */
+  async stopServers(): Promise<void> {
+    const labels = { "app.kubernetes.io/name": "aikv" };
+    const pods = [...this.pods.values()].filter((pod) => matches(pod, labels));
+    await Promise.all(pods.map(({ name }) => this.delete(name)));
+  }
+
   /** A machine loses power; `settle` brings its pods back, with other addresses. */
   async lose(machine: string): Promise<void> {
     const pods = [...this.pods.values()]

@@ -36,7 +36,7 @@ export function deploymentTest(
     await using engine = new Engine();
     try {
       const earlier = `aikv:${EARLIER_TAG}`;
-      const names = ["aikv", "aikv:current"];
+      const names = ["aikv", "aikv:current", "aikv:rebuilt"];
       const checkout = earlierRelease();
       if (checkout === undefined) names.push(earlier);
       else await engine.build(checkout, earlier);

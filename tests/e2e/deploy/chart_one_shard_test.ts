@@ -2,10 +2,10 @@
 
 import { strict as assert } from "node:assert";
 import { CertificateAuthority } from "../../_support/certificates.ts";
-import { render, type Resource } from "../../unit/deploy/_chart.ts";
+import { find, render, type Resource } from "../../unit/deploy/_chart.ts";
 import { DOMAIN, Kubernetes, MACHINES } from "./_kubernetes.ts";
 import { Load } from "./_load.ts";
-import { deploy, earlier, PASSWORD } from "./_release.ts";
+import { deploy, PASSWORD, rebuilt, SECRET } from "./_release.ts";
 import { deploymentTest, IS_LONG } from "./_scenario.ts";
 
 const PODS = `shop-aikv-headless.${DOMAIN}`;
@@ -21,14 +21,22 @@ function secret(name: string, texts: Record<string, string>): Resource {
   return { apiVersion: "v1", kind: "Secret", metadata: { name }, data };
 }
 
-/** The etcd of another release, and a secret with its address. */
+/** The etcd of another release with the same cluster secret, and a secret with its address. */
 async function externalEtcd(): Promise<Resource[]> {
   const names = { nameOverride: "other", fullnameOverride: "other" };
-  const resources = await render({ ...names, cluster: { enabled: true } });
-  const hosts = [0, 1, 2].map((i) => `other-etcd-${i}.other-etcd.${DOMAIN}`);
+  const resources = await render({
+    ...names,
+    image: { tag: "current" },
+    cluster: { enabled: true, secret: SECRET },
+  });
+  const { env } = find(resources, "StatefulSet", "other-0").spec.template.spec
+    .initContainers[0];
+  const url = env.find(({ name }) => name === "CLUSTER_STORE").value;
   return [
-    ...resources.filter(({ metadata }) => metadata.name === "other-etcd"),
-    secret("store", { "cluster-store": `etcd://${hosts}/shop` }),
+    ...resources.filter(({ metadata }) =>
+      /-(etcd|cluster)$/.test(metadata.name!)
+    ),
+    secret("store", { "cluster-store": url.replace("/aikv?", "/shop?") }),
   ];
 }
 
@@ -51,7 +59,7 @@ deploymentTest(
       cluster: { shards: 1, replicas, etcd: { existingSecret: "store" } },
     });
     const values = withReplicas(IS_LONG ? 2 : 1);
-    await deploy(kubernetes, earlier(values), CLI);
+    await deploy(kubernetes, rebuilt(values), CLI);
     assert(!kubernetes.pods.has("shop-aikv-etcd-0"));
     const load = new Load(engine, {
       ...await kubernetes.addressOf("shop-aikv"),

@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { testScale } from "../../_support/mod.ts";
 import { Kubernetes, MACHINES } from "./_kubernetes.ts";
 import { Load } from "./_load.ts";
-import { deploy, earlier, PASSWORD } from "./_release.ts";
+import { deploy, earlier, PASSWORD, rebuilt } from "./_release.ts";
 import { deploymentTest, IS_LONG } from "./_scenario.ts";
 
 /** The other tests of the chart use IPv4. */
@@ -16,6 +16,9 @@ const IS_IPV6 = existsSync("/proc/net/if_inet6");
 const SHARDS = IS_LONG || testScale() > 1 ? 3 : 2;
 const INITIAL = { cluster: { shards: SHARDS, replicas: 1 } };
 const GROWN = { cluster: { shards: SHARDS + 1, replicas: 1 } };
+/** A cluster keeps its libraries in etcd. */
+const LIBRARY =
+  "#!lua name=kept\nredis.register_function('one', function() return 1 end)";
 
 deploymentTest(
   "helm",
@@ -29,6 +32,17 @@ deploymentTest(
     const address = await kubernetes.addressOf("shop-aikv");
     const load = new Load(engine, { ...address, password: PASSWORD });
 
+    const cli = (...words: string[]) =>
+      kubernetes.pods.get("shop-aikv-0-0")!.container!.exec(
+        "redis-cli",
+        ...words,
+      );
+    await cli("function", "load", LIBRARY);
+    await load.survives("upgrading from the earlier release", async () => {
+      await kubernetes.stopServers();
+      await deploy(kubernetes, rebuilt(INITIAL));
+    });
+    assert.equal((await cli("fcall", "one", "0")).stdout, "1\n");
     await load.isUndisturbedBy("upgrading", () => deploy(kubernetes, INITIAL));
 
     // An upgrade leaves the masters on the second machine.

@@ -11,7 +11,7 @@ deploymentTest(
   async (engine) => {
     const compose = new Compose(engine, await renderProject());
     compose.project.configs.node.content += PATIENCE;
-    compose.start(NODES);
+    await compose.start(NODES);
     const cli = (node: string, ...words: string[]) =>
       compose.container(node).exec("redis-cli", ...words);
     for (const node of NODES) {
@@ -34,7 +34,7 @@ deploymentTest(
       "node1 takes a write",
       async () => (await cli("node1", "set", "a", "1")).stdout === "OK\n",
     );
-    compose.start(["setup"]);
+    await compose.start(["setup"]);
     const setup = compose.container("setup");
     await compose.up(["setup"]);
     assert.doesNotMatch(setup.log, /Adding|Making|Moving|Promoting/);

@@ -3,16 +3,17 @@
  * names the variables that make the test longer and start it from an earlier release.
  */
 
+import { strict as assert } from "node:assert";
 import { testScale } from "../../_support/mod.ts";
-import { Compose, NODES, type Project, renderProject } from "./_compose.ts";
-import { Load } from "./_load.ts";
 import {
-  assertShape,
-  deploymentTest,
-  EARLIER_TAG,
-  IS_LONG,
-  PATIENCE,
-} from "./_scenario.ts";
+  Compose,
+  NODES,
+  type Project,
+  renderEarlier,
+  renderProject,
+} from "./_compose.ts";
+import { Load } from "./_load.ts";
+import { assertShape, deploymentTest, IS_LONG, PATIENCE } from "./_scenario.ts";
 
 const FOURTH_SHARD = ["deploy/docker/fourth-shard.yml"];
 
@@ -27,21 +28,14 @@ async function render(files: readonly string[] = []): Promise<Project> {
   return project;
 }
 
-/** The project with the earlier image on its nodes. */
-function earlier(project: Project): Project {
-  const { services } = project;
-  for (const name of NODES) {
-    services[name] = { ...services[name], image: `aikv:${EARLIER_TAG}` };
-  }
-  return project;
-}
-
 deploymentTest(
   "docker-compose",
   "Compose's cluster forms, is upgraded, survives lost containers and grows",
   async (engine) => {
     const cli = ["env", `REDISCLI_AUTH=${PASSWORD}`, "redis-cli"];
-    const compose = new Compose(engine, earlier(await render()));
+    const earlier = await renderEarlier({ AIKV_PASSWORD: PASSWORD });
+    earlier.configs.node.content += PATIENCE;
+    const compose = new Compose(engine, earlier);
     await compose.up();
     await assertShape(compose.container("node1"), 3, 1, cli);
     const load = new Load(engine, {
@@ -50,8 +44,18 @@ deploymentTest(
       password: PASSWORD,
     });
 
-    compose.project = await render();
-    await load.isUndisturbedBy("upgrading", async () => {
+    const node1 = (...words: string[]) =>
+      compose.container("node1").exec(...cli, ...words);
+    await node1("acl", "setuser", "reader", "on", ">secret", "~*", "+get");
+    await load.survives("upgrading", async () => {
+      await compose.down();
+      compose.project = await render();
+      await compose.up();
+    });
+    await assertShape(compose.container("node1"), 3, 1, cli);
+    assert.equal((await node1("auth", "reader", "secret")).stdout, "OK\n");
+
+    await load.isUndisturbedBy("replacing nodes one by one", async () => {
       for (const name of UPGRADED) {
         await compose.stop(name);
         await compose.up([name]);
@@ -81,14 +85,12 @@ deploymentTest(
       await load.survives("losing etcd3", () => compose.lose("etcd3", "node1"));
       await compose.up();
       await assertShape(compose.container("node8"), 4, 1, cli);
-      await load.survives("down and up", async () => {
-        const names = Object.keys(compose.project.services);
-        for (const name of names.filter((name) => name !== "setup")) {
-          await compose.stop(name);
-        }
-        await compose.up(names.toReversed());
-      });
     }
+    await load.survives("changing the secret", async () => {
+      await compose.down();
+      await Deno.remove(engine.volume("credentials"), { recursive: true });
+      await compose.up();
+    });
     await load.verify();
   },
 );

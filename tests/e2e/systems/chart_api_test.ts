@@ -2,6 +2,7 @@
 
 import { strict as assert } from "node:assert";
 import { writeFile } from "node:fs/promises";
+import { earlierRelease } from "../../_support/earlier_release.ts";
 import { findFreePorts } from "../../_support/ports.ts";
 import { temporaryDirectory } from "../../_support/temporary.ts";
 import { CHART } from "../../unit/deploy/_chart.ts";
@@ -122,6 +123,32 @@ programTest(
     // Without a controller, nobody would remove the finalizer that keeps the pods.
     await outputOf(["kubectl", "delete", "statefulset", "one-aikv"], { env });
     await larger();
+
+    const earlier = earlierRelease();
+    if (earlier !== undefined) {
+      const upgrade = (chart, ...options) =>
+        outputOf([
+          ...["helm", "upgrade", "--install", "old", chart, "--no-hooks"],
+          ...options,
+        ], { env });
+      await upgrade(
+        `${earlier}/deploy/helm/aikv`,
+        "--set=cluster.enabled=true",
+      );
+      const refusal = await upgrade(CHART, "--reuse-values").catch(String);
+      await outputOf(["sh", "-c", /kubectl scale .*/.exec(refusal)[0]], {
+        env,
+      });
+      const sizes = () =>
+        Promise.all(
+          ["old-aikv-2", "old-aikv-etcd"].map(async (name) =>
+            (await get("statefulset", name)).spec.replicas
+          ),
+        );
+      assert.deepEqual(await sizes(), [0, 3]);
+      await upgrade(CHART, "--reuse-values", "--force-conflicts");
+      assert.deepEqual(await sizes(), [2, 3]);
+    }
 
     await helm("many", "cluster.enabled=true");
     const secret = await get("secret", "many-aikv");

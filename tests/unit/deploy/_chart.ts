@@ -33,11 +33,15 @@ export async function command(
 }
 
 /** What `helm template` prints for these values as release `shop`. */
-async function template(values: unknown, options: string[]): Promise<string> {
+async function template(
+  values: unknown,
+  options: string[],
+  chart = CHART,
+): Promise<string> {
   const file = await Deno.makeTempFile({ suffix: ".json" });
   try {
     await Deno.writeTextFile(file, JSON.stringify(values));
-    const args = ["template", "shop", CHART, "--values", file, ...options];
+    const args = ["template", "shop", chart, "--values", file, ...options];
     return await command("helm", args);
   } finally {
     await Deno.remove(file);
@@ -48,8 +52,9 @@ async function template(values: unknown, options: string[]): Promise<string> {
 export async function render(
   values: unknown,
   options: string[] = [],
+  chart = CHART,
 ): Promise<Resource[]> {
-  return parseAllDocuments(await template(values, options))
+  return parseAllDocuments(await template(values, options, chart))
     .map((document) => document.toJS())
     .filter((resource) => resource !== null);
 }

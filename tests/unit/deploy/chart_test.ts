@@ -224,6 +224,33 @@ programTest(
 
 programTest(
   ["helm"],
+  "running pods are replaced only by pods that they accept",
+  async () => {
+    const [old, next] = ["o", "n"].map((letter) => letter.repeat(32));
+    const secrets = (secret: string, alternateSecret = "") => ({
+      cluster: { enabled: true, shards: 1, secret, alternateSecret },
+    });
+    const upgrade = async (installed: Resource[], values: object) => {
+      await using server = serve(...installed);
+      return await render(values, upgradeAt(server));
+    };
+    const refusal = /three upgrades/;
+    const first = await render(secrets(old));
+    await assert.rejects(upgrade(first, secrets(next, old)), refusal);
+    const second = await upgrade(first, secrets(old, next));
+    await assert.rejects(upgrade(second, secrets(next)), refusal);
+    await upgrade(await upgrade(second, secrets(next, old)), secrets(next));
+
+    const { data } = find(first, "ConfigMap", "shop-aikv");
+    data["aikv.conf"] = data["aikv.conf"].replace(/cluster-certificates.*/, "");
+    await assert.rejects(upgrade(first, secrets(old)), /--replicas=0/);
+    find(first, "StatefulSet", "shop-aikv-0").spec.replicas = 0;
+    await upgrade(first, secrets(next));
+  },
+);
+
+programTest(
+  ["helm"],
   "an upgrade that would change the size in replica.persistence is refused",
   async () => {
     const sized = (size: string) => ({

@@ -53,7 +53,8 @@ programTest(
     const cases: readonly [object, RegExp][] = [
       [cluster({ directPortOffset: 10000 }), /the cluster bus/],
       [cluster({ shards: 0 }), /shards/],
-      [cluster({ secret: "short" }), /secret/],
+      [cluster({ secret: "s".repeat(31) }), /secret/],
+      [cluster({ alternateSecret: "short" }), /alternateSecret/],
       [cluster({ etcd: { url: "http://etcd" } }), /url/],
       [cluster({ etcd: { url: "etcd://a", existingSecret: "b" } }), /either/],
       [cluster({ drainSeconds: 110 }), /terminationGracePeriodSeconds/],

@@ -73,8 +73,48 @@ app.kubernetes.io/instance: {{ (first .).Release.Name }}
 {{- define "aikv.storeUrl" -}}
 {{- with .Values.cluster.etcd.url }}{{ . }}
 {{- else -}}
-etcd://{{ range $index := until 3 }}{{ if $index }},{{ end }}{{ include "aikv.fullname" $ }}-etcd-{{ $index }}.{{ include "aikv.etcdDomain" $ }}{{ end }}/aikv
+{{- $files := include "aikv.certificates" . -}}
+etcds://{{ range $index := until 3 }}{{ if $index }},{{ end }}{{ include "aikv.fullname" $ }}-etcd-{{ $index }}.{{ include "aikv.etcdDomain" $ }}{{ end }}/aikv?cacert={{ $files }}/authorities.crt&cert={{ $files }}/own.crt&key={{ $files }}/own.key
 {{- end }}
+{{- end }}
+
+{{/* The directory in which a pod has the certificates that follow from the cluster's secret. */}}
+{{- define "aikv.certificates" -}}
+/run/aikv/certificates
+{{- end }}
+
+{{/* The variables from which an init container makes them. */}}
+{{- define "aikv.secretVariables" -}}
+{{- $name := .Values.cluster.existingSecret | default (printf "%s-cluster" (include "aikv.fullname" .)) -}}
+- name: CLUSTER_SECRET
+  valueFrom:
+    secretKeyRef:
+      name: {{ $name }}
+      key: cluster-secret
+- name: CLUSTER_SECRET_ALTERNATE
+  valueFrom:
+    secretKeyRef:
+      name: {{ $name }}
+      key: cluster-secret-alternate
+      optional: true
+{{- end }}
+
+{{/* The shell commands with which it does: (list root hosts). */}}
+{{- define "aikv.certificatesScript" -}}
+printf '%s\n' "$CLUSTER_SECRET" "${CLUSTER_SECRET_ALTERNATE-}" > /run/aikv/cluster-secret
+aikv-cluster certificates --secret-file /run/aikv/cluster-secret \
+  --hosts "{{ last . }}" --dir {{ include "aikv.certificates" (first .) }}
+rm /run/aikv/cluster-secret
+{{- end }}
+
+{{/* An annotation that replaces the pods when the secrets change in the values. */}}
+{{- define "aikv.secretChecksum" -}}
+checksum/cluster-secret: {{ list .Values.cluster.secret (.Values.cluster.alternateSecret | default "") | toJson | sha256sum }}
+{{- end }}
+
+{{/* Not empty if the installed release has servers, and is not scaled to zero. */}}
+{{- define "aikv.isRunning" -}}
+{{- if ((lookup "apps/v1" "StatefulSet" .Release.Namespace (include "aikv.shardName" (list . 0))).spec).replicas }}true{{ end }}
 {{- end }}
 
 {{/* A Job cannot be changed or run again, so each revision has one of a new name. */}}

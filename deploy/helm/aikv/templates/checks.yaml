@@ -21,8 +21,8 @@
 {{- if has (int $cluster.directPortOffset) (list 2742 10000) }}
 {{- fail "cluster.directPortOffset must not be 2742 or 10000, which give the ports of the metrics and the cluster bus" }}
 {{- end }}
-{{- if and $cluster.secret $cluster.existingSecret }}
-{{- fail "set either cluster.secret or cluster.existingSecret" }}
+{{- if and (or $cluster.secret $cluster.alternateSecret) $cluster.existingSecret }}
+{{- fail "set either cluster.secret and cluster.alternateSecret, or cluster.existingSecret" }}
 {{- end }}
 {{- if lt (int .Values.terminationGracePeriodSeconds) (add $cluster.drainSeconds 20) }}
 {{- fail "terminationGracePeriodSeconds must be at least cluster.drainSeconds plus 20, for the handover and the shutdown" }}

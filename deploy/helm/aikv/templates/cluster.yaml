@@ -1,9 +1,21 @@
 {{- if include "aikv.isCluster" . }}
 {{- $name := include "aikv.fullname" . }}
 {{- $cluster := .Values.cluster }}
+{{- $installed := (lookup "v1" "ConfigMap" .Release.Namespace $name).data | default dict }}
+{{- if and (hasKey $installed "drain.sh") (not (contains "cluster-certificates" (get $installed "aikv.conf"))) (include "aikv.isRunning" .) }}
+{{- fail (printf "the running pods do not use TLS among themselves, so they cannot be replaced one at a time. Stop them, which keeps their volumes, and upgrade again, in Helm 4 with --force-conflicts:\n\n  kubectl scale statefulset --namespace %s --selector 'app.kubernetes.io/instance=%s,app.kubernetes.io/component!=etcd' --replicas=0" .Release.Namespace .Release.Name) }}
+{{- end }}
 {{- if not $cluster.existingSecret }}
 {{- /* What was generated at the first installation; empty in `helm template`. */}}
 {{- $old := (lookup "v1" "Secret" .Release.Namespace (printf "%s-cluster" $name)).data | default dict }}
+{{- $secret := $cluster.secret | b64enc | default (get $old "cluster-secret") | default (randAlphaNum 32 | b64enc) }}
+{{- $alternate := $cluster.alternateSecret | default "" | b64enc }}
+{{- /* During a rolling upgrade, the old pods and the new must accept each other. */}}
+{{- if and $old (include "aikv.isRunning" .) }}
+{{- if not (and (has $secret (values $old)) (has (get $old "cluster-secret") (list $secret $alternate))) }}
+{{- fail "the running pods would not accept the new ones. Change the secret in three upgrades: with the new one as cluster.alternateSecret; with the new one as cluster.secret and the old one as cluster.alternateSecret; and with cluster.alternateSecret empty" }}
+{{- end }}
+{{- end }}
 apiVersion: v1
 kind: Secret
 metadata:
@@ -12,7 +24,8 @@ metadata:
     {{- include "aikv.labels" . | nindent 4 }}
 type: Opaque
 data:
-  cluster-secret: {{ $cluster.secret | b64enc | default (get $old "cluster-secret") | default (randAlphaNum 32 | b64enc) | quote }}
+  cluster-secret: {{ $secret | quote }}
+  cluster-secret-alternate: {{ $alternate | quote }}
 {{- end }}
 ---
 # The installed size, for the hook of the next upgrade. It is apart from the servers'

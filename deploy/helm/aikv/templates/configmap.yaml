@@ -38,6 +38,7 @@ data:
     {{- end }}
     {{- if $isCluster }}
     cluster-enabled yes
+    cluster-certificates {{ include "aikv.certificates" . }}
     cluster-forward yes
     # A pod stays in the shard of its StatefulSet, which the anti-affinity relies on.
     cluster-allow-replica-migration no
@@ -54,6 +55,9 @@ data:
   configure.sh: |
     set -eu
     umask 0077
+    {{- if $isCluster }}
+    {{- include "aikv.certificatesScript" (list . (printf "$HOSTNAME.%s" (include "aikv.domain" .))) | nindent 4 }}
+    {{- end }}
     exec > /run/aikv/aikv.conf
     cat /config/aikv.conf
     {{- if or .Values.metrics.enabled $isCluster }}
@@ -67,6 +71,7 @@ data:
       printf '%s "%s"\n' "$1" "$(printf %s "$2" | sed 's/[\\"]/\\&/g')"
     }
     add_option cluster-secret "$CLUSTER_SECRET"
+    add_option cluster-secret-alternate "${CLUSTER_SECRET_ALTERNATE-}"
     add_option cluster-store "$CLUSTER_STORE"
     {{- end }}
     {{- if .Values.auth.enabled }}
@@ -96,6 +101,12 @@ data:
   # redirect clients, and then keeps serving until they have had time to leave.
   drain.sh: |
     cli() { timeout 5 {{ include "aikv.cli" . }} "$@"; }
+    {{- $files := include "aikv.certificates" . }}
+    # The password travels to another pod only with TLS, which the cluster bus always has.
+    peer_cli() {
+      timeout 5 redis-cli -p 16379 --tls --cacert {{ $files }}/authorities.crt \
+        --cert {{ $files }}/own.crt --key {{ $files }}/own.key "$@"
+    }
     is_master() { cli role | grep -qx master; }
     # A node that has been removed from the cluster can only give its clients errors.
     if cli cluster info | grep -q '^cluster_slots_assigned:0'; then exit; fi
@@ -104,7 +115,7 @@ data:
       awk '$3 == "slave" { sub(/:[0-9]+@.*/, "", $2); print $2 }' |
       while read -r replica; do
         is_master || break
-        cli -h "$replica" cluster failover </dev/null
+        peer_cli -h "$replica" cluster failover </dev/null
         for _ in 1 2 3 4 5; do is_master && sleep 1; done
       done
     sleep {{ .Values.cluster.drainSeconds }}

@@ -18,7 +18,7 @@ spec:
     - name: client
       port: 2379
     - name: peer
-      port: 2380
+      port: 2381
   selector:
     {{- $labels | nindent 4 }}
 ---
@@ -40,38 +40,64 @@ spec:
       {{- $labels | nindent 6 }}
   template:
     metadata:
-      # No version is among them, so an upgrade of AiKv does not restart etcd.
       labels:
         {{- $labels | nindent 8 }}
         {{- with .Values.commonLabels }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+      annotations:
+        {{- include "aikv.secretChecksum" . | nindent 8 }}
     spec:
       {{- include "aikv.podSettings" . | nindent 6 }}
       affinity:
         {{- include "aikv.antiAffinity" (list . (pick (.Values.affinity | default dict) "nodeAffinity") $labels) | nindent 8 }}
+      initContainers:
+        - name: certificates
+          image: {{ include "aikv.image" . }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command:
+            - sh
+            - -ec
+            - |
+              {{- include "aikv.certificatesScript" (list . (printf "$HOSTNAME.%s,127.0.0.1" $domain)) | nindent 14 }}
+          env:
+            {{- include "aikv.secretVariables" . | nindent 12 }}
+          securityContext:
+            {{- toYaml .Values.securityContext | nindent 12 }}
+          {{- with .Values.initResources }}
+          resources:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          volumeMounts:
+            - name: run
+              mountPath: /run/aikv
       containers:
         - name: etcd
-          image: {{ include "aikv.registry" . }}{{ $etcd.image.repository }}:{{ include "aikv.text" $etcd.image.tag }}
+          image: {{ include "aikv.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          command: [/app/deploy/docker/etcd.sh]
           env:
             - name: ETCD_NAME
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
             - name: ETCD_INITIAL_CLUSTER
-              value: {{ range $index := until 3 }}{{ if $index }},{{ end }}{{ $name }}-{{ $index }}=http://{{ $name }}-{{ $index }}.{{ $domain }}:2380{{ end }}
+              value: {{ range $index := until 3 }}{{ if $index }},{{ end }}{{ $name }}-{{ $index }}=https://{{ $name }}-{{ $index }}.{{ $domain }}:2381{{ end }}
+            {{- range $variable, $file := dict "CACERT" "authorities.crt" "CERT" "own.crt" "KEY" "own.key" }}
+            - name: ETCDCTL_{{ $variable }}
+              value: {{ include "aikv.certificates" $ }}/{{ $file }}
+            {{- end }}
           securityContext:
             {{- toYaml .Values.securityContext | nindent 12 }}
           ports:
             - name: client
               containerPort: 2379
             - name: peer
-              containerPort: 2380
+              containerPort: 2381
           readinessProbe:
-            httpGet:
-              path: /health
-              port: client
+            # Kubernetes has no certificate with which to ask.
+            exec:
+              command: [etcdctl, endpoint, health]
             periodSeconds: 5
             timeoutSeconds: 5
           {{- with $etcd.resources }}
@@ -81,6 +107,13 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /data
+            - name: run
+              mountPath: /run/aikv
+              readOnly: true
+      volumes:
+        - name: run
+          emptyDir:
+            medium: Memory
   persistentVolumeClaimRetentionPolicy:
     {{- toYaml (include "aikv.storage" . | fromYaml).retention | nindent 4 }}
   volumeClaimTemplates:
@@ -107,7 +140,7 @@ spec:
     matchLabels:
       {{- $labels | nindent 6 }}
 ---
-# This etcd has no authentication, so only its members and the nodes may reach it.
+# Only its members and the nodes need to reach it.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -42,6 +42,9 @@ spec:
         # A new configuration needs new pods.
         checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum }}
         checksum/auth: {{ toJson .Values.auth | sha256sum }}
+        {{- if $isCluster }}
+        {{- include "aikv.secretChecksum" . | nindent 8 }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -66,11 +69,7 @@ spec:
           command: [sh, /config/configure.sh]
           {{- if $isCluster }}
           env:
-            - name: CLUSTER_SECRET
-              valueFrom:
-                secretKeyRef:
-                  name: {{ .Values.cluster.existingSecret | default (printf "%s-cluster" $name) }}
-                  key: cluster-secret
+            {{- include "aikv.secretVariables" . | nindent 12 }}
             - name: CLUSTER_STORE
               {{- with .Values.cluster.etcd.existingSecret }}
               valueFrom:
