@@ -46,6 +46,14 @@ programTest(
     await buildah("build", "--pull=never", "--tag=aikv", repositoryRoot);
     await buildah("from", "--pull=never", "--name=one", "aikv");
 
+    // What the etcd of Compose and of the chart needs.
+    await buildah(
+      ...["run", "--user=999:999", "one", "--", "sh", "-ec"],
+      `cd /tmp && printf %032d 0 > secret
+      aikv-cluster certificates --secret-file secret --hosts one --dir .
+      etcdctl version && etcd --version && test -x /app/deploy/docker/etcd.sh`,
+    );
+
     const data = await temporaryDirectory();
     const exec = (...args) =>
       buildah("run", `--volume=${data}:/data`, "one", "--", ...args);
