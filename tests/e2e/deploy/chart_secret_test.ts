@@ -31,6 +31,9 @@ deploymentTest(
       }));
 
     await upgrade(SECRET);
+    // The hook needs the certificates too, to reach the replica.
+    const drain = "redis-cli role && sh /config/drain.sh && redis-cli role";
+    assert.match((await shell(drain)).stdout, /^master\n[^]*\nslave\n/);
     await shell(`cp -r ${FILES} /data/old`);
     assert.deepEqual(await admits("/data/old"), [true, true]);
     const address = await kubernetes.addressOf("shop-aikv");
