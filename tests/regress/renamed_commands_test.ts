@@ -5,8 +5,8 @@ import { toBytes } from "../../src/base/byte_string.ts";
 import { NODE_USER } from "../../src/cluster/bus/node_login.ts";
 import { COMMAND_TABLE, commandTable } from "../../src/composition/mod.ts";
 import { connectOwner } from "../../src/sharing/node/access.ts";
-import { readConfiguration } from "../../src/tools/local_cluster/configuration.ts";
-import { loginOf } from "../../src/tools/local_cluster/login.ts";
+import { readConfiguration } from "../../src/tools/machine/configuration.ts";
+import { loginOf } from "../../src/tools/machine/login.ts";
 import { MemoryFiles } from "../_support/memory_files.ts";
 import {
   BackupMachine,

@@ -10,7 +10,7 @@ export async function apply(
   options: Options,
 ): Promise<void> {
   const shards = options.addressLists("shard", parts.local?.addresses);
-  parts.local?.checkFirstStays(shards.flat());
+  parts.local?.checkFirstStays?.(shards.flat());
   const isRemoving = options.isYes("remove");
   const first = options.isYes("keep-masters") ? "recorded" : "preferred";
   const unlisted = await reconcile(parts, {

@@ -5,7 +5,6 @@ import {
   type SlotRange,
   uncovered,
 } from "../../base/slot_ranges.ts";
-import { countOf, takeLast } from "../local_cluster/shares.ts";
 
 /** A shard's slots, and its part in the plan. */
 export interface Holding {
@@ -64,4 +63,22 @@ function surplusOf(holdings: readonly Holding[]): number[] {
       Number(rank < total % sharing.length);
   }
   return surplus;
+}
+
+/** The number of slots in the ranges. */
+export function countOf(ranges: readonly SlotRange[]): number {
+  return ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+}
+
+/** Removes slots at the end of ranges, and returns them. */
+export function takeLast(ranges: SlotRange[], count: number): SlotRange[] {
+  const taken: SlotRange[] = [];
+  for (let missing = count; missing > 0;) {
+    const { first, last } = ranges.pop()!;
+    const from = Math.max(first, last - missing + 1);
+    if (from > first) ranges.push({ first, last: from - 1 });
+    taken.unshift({ first: from, last });
+    missing -= last - from + 1;
+  }
+  return taken;
 }

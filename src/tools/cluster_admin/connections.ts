@@ -14,8 +14,16 @@ export type Login = Pick<Endpoint, "isTls" | "user" | "password">;
 const SILENCE_MS_MAX = 40_000;
 /** A node that does not answer a question within this time counts as unreachable. */
 const QUESTION_MS_MAX = 10_000;
+/** Saving takes as long as it takes; this is the longest time that a timer has. */
+const ANY_TIME_MS = 2 ** 31 - 1;
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;
 const PASSWORD_ADVICE = "set AIKV_PASSWORD";
+
+function timeoutOf(args: readonly string[]): number {
+  if (args[0] === "SHUTDOWN") return ANY_TIME_MS;
+  const isChange = args[0] === "CLUSTER" && args.length > 2;
+  return isChange ? SILENCE_MS_MAX : QUESTION_MS_MAX;
+}
 
 /** Connects on demand, and reconnects after a connection is lost. */
 export class Connections {
@@ -55,8 +63,7 @@ export class Connections {
       },
       close: () => client.close(),
       call: (...args: readonly string[]) => {
-        const isChange = args[0] === "CLUSTER" && args.length > 2;
-        client.timeoutMs = isChange ? SILENCE_MS_MAX : QUESTION_MS_MAX;
+        client.timeoutMs = timeoutOf(args);
         return client.call(...args);
       },
     };

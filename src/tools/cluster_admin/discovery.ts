@@ -16,6 +16,10 @@ import {
 
 const POLL_MS = 500;
 
+function displacedText({ id }: NodeLine): string {
+  return `node ${id} is no longer at its address`;
+}
+
 /** The nodes of a cluster, and what each has answered. */
 export class ClusterView {
   readonly lines: readonly NodeLine[];
@@ -49,6 +53,11 @@ export class ClusterView {
     return isReport(answer) ? undefined : answer;
   }
 
+  /** Whether another node has answered at its address. */
+  isDisplaced(line: NodeLine): boolean {
+    return this.failureOf(line)?.problem === displacedText(line);
+  }
+
   nameOf(line: NodeLine): string {
     return this.#answers.get(line.id)!.address.name ??
       nameOf(line, this.reports);
@@ -79,7 +88,7 @@ export async function discoverCluster(parts: AdminParts): Promise<ClusterView> {
     const known = reports.find(({ self }) => self.id === line.id);
     if (known !== undefined) return known;
     const address = addressOf(parts, line);
-    const problem = `node ${line.id} is no longer at its address`;
+    const problem = displacedText(line);
     const { host, port } = address;
     const gone = { address: { host, port }, problem, isTemporary: true };
     if (host === "") return gone;

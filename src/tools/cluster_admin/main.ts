@@ -1,6 +1,6 @@
 /**
  * `aikv-cluster`: administers a running cluster on any number of machines, and passes
- * the commands that start and stop a local one to `src/tools/local_cluster`.
+ * the commands that start and stop a machine to `src/tools/machine`.
  *
  * @module
  */
@@ -12,16 +12,16 @@ import { sleep } from "../../base/sleep.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import type { ToolPlatform } from "../../base/tool_platform.ts";
 import { absolutePath } from "../../config/mod.ts";
+import { StoreError } from "../../cluster/metadata_store/store.ts";
 import { makeOpen } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
-import { ConfigurationError, FolderError } from "../local_cluster/errors.ts";
-import { connectLocally } from "../local_cluster/host.ts";
-import { NodeError } from "../local_cluster/node_client.ts";
+import { ConfigurationError, FolderError } from "../machine/errors.ts";
+import type { LocalCluster } from "../machine/local_cluster.ts";
+import type { Access } from "../machine/parts.ts";
 import { apply } from "./apply.ts";
 import { compare } from "./compare.ts";
 import { Connections } from "./connections.ts";
-import { LocalCluster } from "./local.ts";
 import { restoreMasters } from "./masters.ts";
 import { isCommand, Options } from "./options.ts";
 import { AdminError, type AdminParts } from "./parts.ts";
@@ -30,7 +30,9 @@ import { addShard, rebalance, removeShard } from "./resharding.ts";
 import { rotateSecret } from "./rotate_secret.ts";
 import { status } from "./status.ts";
 
-const CHANGES = {
+const CHANGES: Readonly<
+  Record<string, (parts: AdminParts, options: Options) => Promise<void>>
+> = {
   "apply": apply,
   "add-shard": addShard,
   "remove-shard": removeShard,
@@ -43,8 +45,8 @@ const EXPECTED = [
   AdminError,
   ConfigurationError,
   FolderError,
-  NodeError,
   ServerError,
+  StoreError,
 ];
 
 /** Runs `aikv-cluster` with these arguments, and exits. */
@@ -61,7 +63,7 @@ export async function runCluster(
   const screen = new Screen({ columns, write }, clock);
   let isSuccess = true;
   try {
-    if (isLocal) await runLocalCluster(platform, args);
+    if (isLocal) await (await machine()).runMachine(platform, args);
     else isSuccess = await run(platform, screen, new Options(command, rest));
   } catch (error) {
     const message = messageOf(error);
@@ -90,12 +92,11 @@ async function run(
 ): Promise<boolean> {
   const { clock, environment, files } = platform;
   const { command, tls, waitMs } = options;
-  const local = options.isLocal
-    ? await openLocal(platform, options)
-    : undefined;
-  const login = local?.login ?? options.login(environment);
+  const access = { ...platform, sleep };
+  const local = options.isLocal ? await openLocal(access, options) : undefined;
   const parts: AdminParts = {
-    connections: new Connections(makeOpen(platform, tls), login),
+    connections: local?.connections ??
+      new Connections(makeOpen(platform, tls), options.login(environment)),
     seeds: local?.addresses ??
       (command === "apply" ? [] : options.addressLists("node").flat()),
     local,
@@ -106,54 +107,32 @@ async function run(
     sleep,
   };
   if (command === "status") {
-    return await status(parts, connectLocally(platform));
+    const own = local && await (await machine()).machineStatus(local);
+    return await status(parts, own);
   }
   if (command === "compare") return await compare(parts);
-  if (command === "add-shard" && local && options.text("shard") === undefined) {
-    await startLocalShard(platform, local, options);
-  } else await CHANGES[command](parts, options);
+  const isDone = local &&
+    await (await machine()).runSupervised(access, parts, local, options);
+  if (!isDone) await CHANGES[command](parts, options);
   return true;
 }
 
-/** A local cluster needs the whole server's options, so its modules load on demand. */
-async function runLocalCluster(
-  platform: ToolPlatform,
-  args: readonly string[],
-): Promise<void> {
-  const local = await import("../local_cluster/main.ts");
-  await local.runLocalCluster(platform, args);
+/** A machine's directory needs the whole server's options, so its modules load on demand. */
+function machine(): Promise<typeof import("../machine/mod.ts")> {
+  return import("../machine/mod.ts");
 }
 
 async function openLocal(
-  { files }: ToolPlatform,
+  access: Access,
   options: Options,
 ): Promise<LocalCluster> {
-  const { ClusterFolder } = await import("../local_cluster/folder.ts");
-  const { DIRECTORY } = await import("../local_cluster/options.ts");
+  const { DIRECTORY, LocalCluster, MachineFolder } = await machine();
+  const { files } = access;
   const path = absolutePath(
     fromText(options.text("dir") ?? DIRECTORY),
     fromText(files.currentDirectory()),
   );
-  return new LocalCluster(new ClusterFolder(files, toText(path)));
-}
-
-/** Has the supervisor start the nodes of one more shard and move slots to them. */
-async function startLocalShard(
-  platform: ToolPlatform,
-  local: LocalCluster,
-  options: Options,
-): Promise<void> {
-  const { folder } = local;
-  if (options.text("wait") !== undefined) {
-    throw new UsageError("add-shard takes --wait only together with --shard");
-  }
-  if (!folder.isLocked()) {
-    throw new FolderError(`The cluster in ${folder.path} is not running.`);
-  }
-  local.checkSettled();
-  const { nodes, replicas } = folder.facts;
-  const count = `${nodes + replicas + 1}`;
-  await runLocalCluster(platform, [
-    ...["start", "--dir", folder.path, "--nodes", count],
-  ]);
+  const folder = new MachineFolder(files, toText(path));
+  folder.requireMember();
+  return new LocalCluster(access, folder);
 }

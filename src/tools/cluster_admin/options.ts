@@ -28,9 +28,14 @@ const COMMANDS = {
   "replace": ["old", "new", "accept-data-loss", "wait", ...TARGET],
   "restore-masters": ["wait", ...TARGET],
   "rotate-secret": ["secret-file", "persist", "wait", ...TARGET],
+  "resize": ["shards", "replicas", "accept-data-loss", "wait", "dir"],
+  "remove-machine": ["machine", "accept-data-loss", "wait", "dir"],
+  "restart": ["wait", "dir"],
+  "take-over": ["accept-data-loss", "wait", "dir"],
 } as const satisfies Record<string, readonly string[]>;
 
 export type Command = keyof typeof COMMANDS;
+export const COMMAND_NAMES = Object.keys(COMMANDS);
 
 /** Commands that take `--shard` more than once. */
 const OF_SEVERAL_SHARDS = ["apply", "add-shard"];

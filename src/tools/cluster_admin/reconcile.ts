@@ -21,7 +21,7 @@ const REPEAT_MS = 2000;
 /** Shorter waits are not worth a line. */
 const QUIET_MS = 2000;
 /** Clients with an old slot map get this long to be redirected by a drained shard. */
-const REDIRECT_MS = 2000;
+export const REDIRECT_MS = 2000;
 const FOLLOWS_SLOTS = "cluster-allow-replica-migration";
 /** Errors that no repetition cures. A node that has not reached the store yet seems to use another. */
 const FINAL =
@@ -65,6 +65,7 @@ class Reconciler {
     let [actedMs, unrefusedMs] = [lastMs, lastMs];
     for (;;) {
       let step = await this.#plan();
+      this.#parts.checkLease?.();
       if (step.kind === "done") {
         await this.#unpin();
         return step.notes;
@@ -150,7 +151,7 @@ class Reconciler {
         for (const leaving of migration?.leaving ?? []) {
           await this.#pin(leaving);
         }
-        if (removed !== undefined) this.#noteRemoval(removed);
+        if (removed !== undefined) await this.#noteRemoval(removed);
         await connections.at(node.address).call(...command);
         this.#lastError = "";
         if (sentMs === undefined) return undefined;
@@ -167,13 +168,13 @@ class Reconciler {
   }
 
   /** A local cluster must not start the node again, unless it has returned under another ID. */
-  #noteRemoval(line: NodeLine): void {
+  async #noteRemoval(line: NodeLine): Promise<void> {
     const { local } = this.#parts;
     const node = local?.nodeOf(line);
     const isWanted = this.#goal.shards.some(({ nodes }) =>
       nodes.some(({ name }) => name === node?.name)
     );
-    if (node !== undefined && !isWanted) local!.remove(node);
+    if (node !== undefined && !isWanted) await local!.remove?.(node);
   }
 
   #progress(slotsLeft: number | undefined): string {

@@ -26,7 +26,6 @@ export async function replace(
 ): Promise<void> {
   const acceptsDataLoss = options.isYes("accept-data-loss");
   const [addresses] = options.addressLists("new", parts.local?.addresses);
-  parts.local?.restore(addresses);
   const fresh = await reach(parts, addresses);
   const view = await settledView(parts);
   const isNew = ({ id }: NodeLine) => fresh.some(({ self }) => self.id === id);
@@ -47,7 +46,7 @@ export async function replace(
   const wanted = (keepsOld: boolean) =>
     plan.map((one) => wantedShard(view, one, keepsOld))
       .filter(({ nodes }) => nodes.length > 0);
-  parts.local?.checkFirstStays(wanted(false).flatMap(({ nodes }) => nodes));
+  parts.local?.checkFirstStays?.(wanted(false).flatMap(({ nodes }) => nodes));
   const goal = { ...KEEPING, acceptsDataLoss, isBalanced: lost !== undefined };
   // A running node may be all that identifies its shard, so it stays listed at first.
   await reconcile(parts, {

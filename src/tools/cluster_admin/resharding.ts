@@ -113,7 +113,7 @@ export async function removeShard(
       "No other shard is running that could take the slots.",
     );
   }
-  parts.local?.checkFirstStays(staying.flatMap(({ nodes }) => nodes));
+  parts.local?.checkFirstStays?.(staying.flatMap(({ nodes }) => nodes));
   const leaves = ({ id }: NodeLine) =>
     shard.nodes.some((node) => node.id === id);
   await reconcile(parts, {

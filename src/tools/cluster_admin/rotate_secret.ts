@@ -101,7 +101,7 @@ async function findHolders(parts: AdminParts): Promise<Holder[]> {
     );
     if (values[STORE]?.includes(`/${STORE_PREFIX}?`)) {
       throw new AdminError(
-        `aikv-cluster serve runs ${name}, and etcd depends on its secret too. Restart the machines in turn three times: with the new secret as line 2 of --secret-file, with the lines swapped, and with the new one alone.`,
+        `aikv-cluster serve runs ${name}, and its certificates depend on the secret too. Run this on one of its machines, with --dir in place of --node.`,
       );
     }
     holders.push({ server, secret: values[SECRET] });

@@ -2,8 +2,7 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { rangesText } from "../../base/slot_ranges.ts";
-import type { NodeAccess } from "../local_cluster/host.ts";
-import { statusText, tableOf } from "../local_cluster/status.ts";
+import type { MachineStatus } from "../machine/status.ts";
 import type { Connections } from "./connections.ts";
 import { type ClusterView, discoverCluster } from "./discovery.ts";
 import { byteStringsOf, ignoreServerError } from "../common/server.ts";
@@ -17,10 +16,10 @@ const HEADINGS = ["node", "role", "slots", "keys", "memory", "release"];
 /** Prints the status, and resolves to whether there is no problem. */
 export async function status(
   parts: AdminParts,
-  connect: NodeAccess["connect"],
+  machine: MachineStatus | undefined,
 ): Promise<boolean> {
-  const { files, local, screen } = parts;
-  if (local === undefined) {
+  const { screen } = parts;
+  if (machine === undefined) {
     const view = await discoverCluster(parts);
     screen.line(nodeTable(view));
     const findings = await findingsOf(parts, view);
@@ -29,11 +28,8 @@ export async function status(
     }
     return print(parts, findings);
   }
-  const { text, isWell, ids } = await statusText(
-    { files, connect },
-    local.folder,
-  );
-  screen.line(text);
+  const { rows, isWell, ids, findings } = machine;
+  screen.line(tableOf(rows));
   try {
     const view = await discoverCluster(parts);
     const hasOthers = view.shards.flatMap(({ nodes }) => nodes)
@@ -43,7 +39,8 @@ export async function status(
         `\nWith the nodes outside this directory:\n${nodeTable(view)}`,
       );
     }
-    return print(parts, await findingsOf(parts, view)) && isWell;
+    return print(parts, [...findings, ...await findingsOf(parts, view)]) &&
+      isWell;
   } catch (error) {
     // No node answers, as the table says.
     if (error instanceof AdminError) return false;
@@ -98,4 +95,17 @@ function nodeTable(view: ClusterView): string {
     })
   );
   return tableOf([HEADINGS, ...rows]);
+}
+
+/** Columns as wide as they need to be; a text in the third of a short row goes beyond its own. */
+function tableOf(rows: readonly (readonly string[])[]): string {
+  const [headings] = rows;
+  const whole = rows.filter(({ length }) => length >= headings.length);
+  const widths = headings.map((_, column) =>
+    Math.max(...whole.map((row) => row[column].length))
+  );
+  return rows.map((row) =>
+    row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ")
+      .trimEnd()
+  ).join("\n");
 }

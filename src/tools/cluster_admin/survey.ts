@@ -12,7 +12,7 @@ import {
   type Server,
   ServerError,
 } from "../common/server.ts";
-import { countOf } from "../local_cluster/shares.ts";
+import { countOf } from "./balance.ts";
 import type { Connections } from "./connections.ts";
 
 /** An atomic slot migration that has not ended. */

@@ -6,7 +6,11 @@ import type { Files } from "../../base/interfaces.ts";
 import { makeDurablePath, replaceFile } from "../../base/replace_file.ts";
 import { ToolOptions, UsageError } from "../../base/tool_options.ts";
 import { readSecrets } from "../common/secret_file.ts";
-import { credentialsOf, SECRET_LENGTH_MIN } from "./credentials.ts";
+import {
+  type Credentials,
+  credentialsOf,
+  SECRET_LENGTH_MIN,
+} from "./credentials.ts";
 
 const HOST_NAME = /^(\*\.)?[\w-]+(\.[\w-]+)*$/;
 
@@ -26,13 +30,21 @@ export function writeCertificates(files: Files, args: readonly string[]): void {
   const directory = options.need("--dir");
   const path = options.need("--secret-file");
   const secrets = readSecrets(files, path, SECRET_LENGTH_MIN, 2);
-  const { authorities, own } = credentialsOf(secrets, ...hosts);
+  writeCredentials(files, directory, credentialsOf(secrets, ...hosts));
+}
+
+/** Writes the files of `cluster-certificates`. Throws `FileError`. */
+export function writeCredentials(
+  files: Files,
+  directory: string,
+  { authorities, own }: Credentials,
+): void {
   const write = (name: string, text: string): void =>
     replaceFile(files, `${directory}/${name}`, toBytes(text), {
       permissions: 0o600,
     });
   makeDurablePath(files, directory);
   write("authorities.crt", authorities.join(""));
-  write("own.crt", own.certificate);
   write("own.key", own.key);
+  write("own.crt", own.certificate);
 }

@@ -1,16 +1,21 @@
 /** etcd's calls for membership and maintenance. All reject with `EtcdError`. */
 
 import type { HttpClient } from "../../base/interfaces.ts";
+import { readTextFile } from "../../base/text_file.ts";
 import {
   EtcdClient,
   type EtcdMessage,
 } from "../../cluster/metadata_store/etcd/client.ts";
-import type { Address } from "../common/address.ts";
-import { etcdUrl, machineOfPeerUrl } from "./addresses.ts";
+import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
+import { etcdUrl, machineOfUrl } from "./addresses.ts";
+import type { MachineFolder } from "./folder.ts";
+import type { Access } from "./parts.ts";
+import type { MachineName } from "./plan.ts";
+import { knownMachines } from "./plan_store.ts";
 
 export interface Member {
   readonly id: string;
-  readonly machine: Address;
+  readonly machine: MachineName;
   /** It has run, so it may have voted. */
   readonly hasStarted: boolean;
   /** It gets the log, but does not vote yet. */
@@ -20,13 +25,23 @@ export interface Member {
 /** A file is defragmented once it has so many bytes that are free, and more than are in use. */
 const FREE_BYTES_MAX = 32 * 1024 * 1024;
 const MAINTENANCE_MS_MAX = 60_000;
+const LINEARIZABLE_READ = ["/v3/kv/range", { key: "AA==" }] as const;
 
 /** Asks whichever of some machines' members answers first. A member without a leader does not. */
 export class EtcdAdmin {
+  readonly #http: HttpClient;
   readonly #client: EtcdClient;
   readonly #patient: EtcdClient;
 
-  constructor(http: HttpClient, machines: readonly Address[]) {
+  constructor(
+    { files, openHttpClient }: Access,
+    folder: MachineFolder,
+    machines: readonly MachineName[] = knownMachines(folder.facts),
+  ) {
+    const [authority, certificate, key] = Object.values(folder.tlsPaths)
+      .map((path) => readTextFile(files, path));
+    const own = { certificate, key };
+    const http = this.#http = openHttpClient({ authorities: [authority], own });
     const endpoints = machines.map((machine) => etcdUrl(machine, "etcd"));
     this.#client = new EtcdClient(http, { endpoints });
     this.#patient = new EtcdClient(http, {
@@ -35,18 +50,39 @@ export class EtcdAdmin {
     });
   }
 
+  [Symbol.dispose](): void {
+    this.#client.close();
+  }
+
+  /** Those of the machines that have no member which is up to date. */
+  async silent(machines: readonly MachineName[]): Promise<MachineName[]> {
+    const areSilent = await Promise.all(
+      machines.map((machine) =>
+        new EtcdClient(this.#http, { endpoints: [etcdUrl(machine, "etcd")] })
+          .ask(...LINEARIZABLE_READ).then(() => false, (error) => {
+            if (error instanceof EtcdError) return true;
+            throw error;
+          })
+      ),
+    );
+    return machines.filter((_, index) => areSilent[index]);
+  }
+
   async members(): Promise<Member[]> {
-    const { members } = await this.#client.ask("/v3/cluster/member/list", {});
+    // The list is the member's own, so it must have caught up.
+    await this.#client.ask(...LINEARIZABLE_READ);
+    const { members } = await this.#client
+      .askOnce("/v3/cluster/member/list", {});
     return (members as EtcdMessage[]).map((member) => ({
       id: String(member.ID),
-      machine: machineOfPeerUrl((member.peerURLs as string[])[0]),
+      machine: machineOfUrl((member.peerURLs as string[])[0], "etcdPeers"),
       hasStarted: member.clientURLs !== undefined,
       isLearner: member.isLearner === true,
     }));
   }
 
   /** A learner does not count towards the majority, so one that never starts stops nothing. */
-  async addLearner(machine: Address): Promise<void> {
+  async addLearner(machine: MachineName): Promise<void> {
     await this.#client.askOnce("/v3/cluster/member/add", {
       peerURLs: [etcdUrl(machine, "etcdPeers")],
       isLearner: true,

@@ -1,129 +1,138 @@
 /**
- * The directory of a machine. It is that of a local cluster of one node, with these additions:
+ * The directory of a machine:
  *
  * ```
- * machines.json   the cluster's machines, and changes that are under way
- * defaults.conf   the node's settings that its configuration may override
- * etcd/           the data of its etcd member
- * tls/            the certificates of etcd and its clients, made anew at each start
+ * cluster.json       the machine's name, and its copy of the cluster's plan
+ * cluster.lock       held while that is edited
+ * cluster.log        the log of its supervisor, which holds a lock on it
+ * defaults.conf      the settings that the nodes' configuration may override
+ * node1/redis.conf   the configuration of a node, beside its data and its log
+ * store/             with start, where the nodes agree
+ * etcd/              with serve, the data of its etcd member
+ * tls/               with serve, the certificates of the nodes and etcd, made anew at each start
  * ```
  */
 
 import { decodeText, fromText, toBytes } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
-import type { Files } from "../../base/interfaces.ts";
-import {
-  makeDurableDirectory,
-  makeDurablePath,
-  replaceFile,
-} from "../../base/replace_file.ts";
-import type { Address } from "../common/address.ts";
+import type { Files, OpenFile } from "../../base/interfaces.ts";
+import { makeDurablePath, replaceFile } from "../../base/replace_file.ts";
 import { removeTree } from "../common/remove_tree.ts";
-import { withDirectives } from "../local_cluster/configuration.ts";
-import { FolderError } from "../local_cluster/errors.ts";
-import {
-  ClusterFolder,
-  MACHINES_FILE,
-  parseObject,
-  PRIVATE,
-} from "../local_cluster/folder.ts";
-import { isAmong, isSame } from "./addresses.ts";
-import type { Credentials } from "./credentials.ts";
+import { FolderBusyError, FolderError } from "./errors.ts";
+import { type Facts, factsOf, FORMAT, parseObject } from "./facts.ts";
+import { type LocalNode, NodeFiles, PRIVATE } from "./node_files.ts";
+import { numbersOn } from "./plan.ts";
 
-/** The content of `machines.json`. */
-export interface MachineFacts {
-  /** False if the cluster uses an external etcd. */
-  readonly hasEtcd: boolean;
-  readonly own: Address;
-  /** All machines, this one included. */
-  readonly machines: readonly Address[];
-  /** It has been in the cluster, so the fields above no longer come from the command line. */
-  readonly hasJoined: boolean;
-  /** The machines that this one replaces, until they are removed. */
-  readonly leaving: readonly Address[];
-  /** The IDs of the nodes that a take-over gives up, until they are removed. */
-  readonly lostNodes?: readonly string[];
-  /** The part that is next to go on alone. */
-  readonly takeOver?: "etcd" | "node";
-}
-
-/** The other machines, including those that are being replaced. */
-export function othersOf({ own, machines, leaving }: MachineFacts): Address[] {
-  return [...machines, ...leaving.filter((one) => !isAmong(machines, one))]
-    .filter((one) => !isSame(one, own));
-}
-
-const FORMAT = 1;
-const FIRST_CONFIGURATION =
-  `# Settings of this machine's node. "aikv-cluster serve --OPTION VALUE" changes an option,
-# and so does an edit or CONFIG REWRITE.
-`;
-
-/** Reads and writes the files of a machine. */
+/** Reads, locks and changes the directory of a machine. */
 export class MachineFolder {
-  readonly cluster: ClusterFolder;
   readonly path: string;
-  readonly defaultsPath: string;
+  readonly nodeFiles: NodeFiles;
   readonly etcdPath: string;
+  readonly tlsPath: string;
   readonly tlsPaths: Readonly<Record<"cacert" | "cert" | "key", string>>;
   readonly #files: Files;
   readonly #factsPath: string;
+  readonly #machinesPath: string;
+  readonly #logPath: string;
+  #log: OpenFile | undefined = undefined;
 
   constructor(files: Files, path: string) {
     this.#files = files;
     this.path = path;
-    this.#factsPath = `${path}/${MACHINES_FILE}`;
-    this.defaultsPath = `${path}/defaults.conf`;
-    const include = ["include", fromText(this.defaultsPath)] as const;
-    const first = withDirectives(FIRST_CONFIGURATION, [include]);
-    this.cluster = new ClusterFolder(files, path, first);
+    this.nodeFiles = new NodeFiles(files, path);
+    this.#factsPath = `${path}/cluster.json`;
+    this.#machinesPath = `${path}/machines.json`;
+    this.#logPath = `${path}/cluster.log`;
     this.etcdPath = `${path}/etcd`;
+    this.tlsPath = `${path}/tls`;
     this.tlsPaths = {
-      cacert: `${path}/tls/authorities.crt`,
-      cert: `${path}/tls/own.crt`,
-      key: `${path}/tls/own.key`,
+      cacert: `${this.tlsPath}/authorities.crt`,
+      cert: `${this.tlsPath}/own.crt`,
+      key: `${this.tlsPath}/own.key`,
     };
   }
 
-  /** As they are now: `take-over` changes them from another process. Throws {@linkcode FolderError}. */
-  get facts(): MachineFacts {
-    if (this.cluster.kind !== "serve") {
+  /** Whether there is a cluster in it. */
+  get isUsed(): boolean {
+    return this.#files.stat(this.#factsPath) !== null;
+  }
+
+  #parse(path: string): Readonly<Record<string, unknown>> | undefined {
+    if (this.#files.stat(path) === null) return undefined;
+    return parseObject(decodeText(this.#files.readFile(path)) ?? "");
+  }
+
+  /** Whether it is still as release 0.6.0, or an earlier one, has left it. */
+  get hasOldFormat(): boolean {
+    return this.isUsed && this.#parse(this.#factsPath)!.format !== FORMAT;
+  }
+
+  /** As they are now: another process may change them. Throws {@linkcode FolderError}. */
+  get facts(): Facts {
+    const cluster = this.#parse(this.#factsPath);
+    if (cluster === undefined) {
       throw new FolderError(
-        `aikv-cluster serve has not run in ${this.path}. Use --dir to specify its directory.`,
+        `No cluster found in ${this.path}. Use --dir to specify its directory.`,
       );
     }
-    const text = decodeText(this.#files.readFile(this.#factsPath)) ?? "";
-    const { format, ...facts } = parseObject(text);
-    const isSound = format === FORMAT &&
-      [[facts.own], facts.machines, facts.leaving].every((list) =>
-        Array.isArray(list) &&
-        list.every((one) =>
-          typeof one?.host === "string" && Number.isInteger(one.port)
-        )
-      );
-    if (isSound) return facts;
+    const facts = factsOf(cluster, this.#parse(this.#machinesPath));
+    if (facts !== undefined) return facts;
     throw new FolderError(
       `${this.#factsPath} is corrupt or was written by a newer version of AiKv.`,
     );
   }
 
-  set facts(facts: MachineFacts) {
+  set facts(facts: Facts) {
+    const text = JSON.stringify({ format: FORMAT, ...facts }, null, 2);
     makeDurablePath(this.#files, this.path);
-    const text = JSON.stringify({ format: FORMAT, ...facts });
-    this.#write(this.#factsPath, `${text}\n`);
+    replaceFile(this.#files, this.#factsPath, toBytes(fromText(`${text}\n`)), {
+      permissions: PRIVATE,
+    });
+    if (this.#files.stat(this.#machinesPath) === null) return;
+    this.#files.remove(this.#machinesPath);
   }
 
-  /** Writes only if something differs. */
-  change(changes: Partial<MachineFacts>): void {
-    const before = this.facts;
-    const after = { ...before, ...changes };
-    if (JSON.stringify(after) !== JSON.stringify(before)) this.facts = after;
+  /** Edits the facts while no other process does. Throws {@linkcode FolderError} if one does. */
+  change(edit: (facts: Facts) => Partial<Facts>): void {
+    const lock = this.#files.open(`${this.path}/cluster.lock`, {
+      mode: "append",
+      isShared: true,
+    });
+    try {
+      if (!lock.tryLock()) throw new FolderBusyError(`${this.path} is busy.`);
+      const { facts } = this;
+      const edited = { ...facts, ...edit(facts) };
+      if (JSON.stringify(edited) !== JSON.stringify(facts)) this.facts = edited;
+    } finally {
+      lock.close();
+    }
+  }
+
+  /** The numbers of the nodes that the plan gives this machine. */
+  get numbers(): number[] {
+    const { own, plan } = this.facts;
+    return numbersOn(own, plan.nodes);
+  }
+
+  /** These nodes with their present settings. Throws `ConfigurationError`. */
+  get nodes(): readonly LocalNode[] {
+    return this.nodeFiles.read(this.numbers);
+  }
+
+  /** Why a machine that the plan no longer has does not run. */
+  get removedLine(): string {
+    return `This machine was removed or replaced, and its data are out of date. To add it again, start it with an empty directory instead of ${this.path}.`;
+  }
+
+  /** Throws {@linkcode FolderError} if the plan no longer has this machine. */
+  requireMember(): void {
+    if (this.numbers.length === 0) throw new FolderError(this.removedLine);
   }
 
   /** Throws {@linkcode FolderError} if its supervisor could not read what this user writes. */
   requireOwn(): void {
     try {
-      this.#files.makeOwnDirectory(`${this.path}/tls`);
+      this.#files.makeOwnDirectory(`${this.path}/node1`);
     } catch (error) {
       if (!(error instanceof FileError)) throw error;
       throw new FolderError(`Run this as the user who owns ${this.path}.`);
@@ -138,23 +147,51 @@ export class MachineFolder {
     removeTree(this.#files, `${this.etcdPath}/member`);
   }
 
-  get hasDefaults(): boolean {
-    return this.#files.stat(this.defaultsPath) !== null;
+  /** Takes the folder for this process, until it ends; false if another has it. */
+  lock(): boolean {
+    const log = this.#files.open(this.#logPath, {
+      mode: "append",
+      isShared: true,
+    });
+    if (log.tryLock()) {
+      this.#log = log;
+      return true;
+    }
+    log.close();
+    return false;
   }
 
-  writeDefaults(text: string): void {
-    this.#write(this.defaultsPath, text);
+  unlock(): void {
+    this.#log?.close();
+    this.#log = undefined;
   }
 
-  writeCredentials({ authorities, own }: Credentials): void {
-    makeDurableDirectory(this.#files, `${this.path}/tls`, true);
-    this.#write(this.tlsPaths.cacert, authorities.join(""));
-    this.#write(this.tlsPaths.cert, own.certificate);
-    this.#write(this.tlsPaths.key, own.key);
+  /** Whether another process supervises the nodes. */
+  isLocked(): boolean {
+    if (!this.lock()) return true;
+    this.unlock();
+    return false;
   }
 
-  #write(path: string, text: string): void {
-    const bytes = toBytes(fromText(text));
-    replaceFile(this.#files, path, bytes, { permissions: PRIVATE });
+  /** Throws {@linkcode FolderError} unless a supervisor of this release runs here. */
+  requireRunning(): void {
+    void this.facts;
+    if (!this.isLocked()) {
+      throw new FolderError(`The cluster in ${this.path} is not running.`);
+    }
+    if (!this.hasOldFormat) return;
+    throw new FolderError(
+      `An earlier release runs the cluster in ${this.path}. Stop it, and start it with this one.`,
+    );
+  }
+
+  /** Adds a line to the log of the process that has the folder, if the disk takes it. */
+  log(time: string, text: string): void {
+    try {
+      this.#log?.write(toBytes(fromText(`${time} ${text}\n`)));
+    } catch (error) {
+      // The nodes have to be supervised all the same.
+      if (!(error instanceof FileError)) throw error;
+    }
   }
 }

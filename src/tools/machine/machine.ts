@@ -1,117 +1,108 @@
-/** A machine at work: its node and its etcd member are started, joined to the others, kept, and ended. */
+/** The supervisor of a machine: it runs what the cluster's plan gives this machine, and takes part in changes. */
 
-import type { HttpClient } from "../../base/interfaces.ts";
-import { FileError } from "../../base/file_error.ts";
-import { EtcdError } from "../../cluster/metadata_store/etcd/error.ts";
-import type { Connections } from "../cluster_admin/connections.ts";
-import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
-import { Screen } from "../common/screen.ts";
-import { FolderError } from "../local_cluster/errors.ts";
-import type { LocalNode } from "../local_cluster/folder.ts";
-import { NodeSupervisor } from "../local_cluster/supervisor.ts";
-import { NodeClient, NodeError } from "../local_cluster/node_client.ts";
-import type { EtcdHost } from "./etcd_supervisor.ts";
+import { StoreError } from "../../cluster/metadata_store/store.ts";
+import { AdminError } from "../cluster_admin/parts.ts";
+import { isReport } from "../cluster_admin/survey.ts";
+import { readyLines } from "./announcements.ts";
 import { EtcdMember } from "./etcd_member.ts";
 import type { MachineFolder } from "./folder.ts";
-import { askOwn, joinShard, takeShard } from "./shard_member.ts";
+import {
+  askMachines,
+  join,
+  type MachineParts,
+  problemOf,
+  storeProblem,
+} from "./joining.ts";
+import { Leader } from "./leader.ts";
+import { LocalCluster } from "./local_cluster.ts";
+import { NodeSet } from "./node_set.ts";
+import { type Host, waitingLine } from "./parts.ts";
+import {
+  isSettled,
+  LOCAL,
+  nodeName,
+  numbersOn,
+  type Plan,
+  progressSince,
+  without,
+  withRequest,
+} from "./plan.ts";
+import { PlanStore } from "./plan_store.ts";
+import { Readiness } from "./readiness.ts";
+import { takeTurn } from "./rollout.ts";
+import { continueTakeOver } from "./take_over.ts";
 
-const OBSTACLES = [AdminError, EtcdError, FileError, FolderError, NodeError];
-const RETRY_MS = 250;
-/** A machine that is ready looks so often for a request to take over. */
-const LOOK_MS = 1000;
+const BUSY_MS = 200;
+/** A machine at rest looks at the plan so often. */
+const IDLE_MS = 2000;
 const MAINTENANCE_MS = 15_000;
 /** A shorter wait is not worth a line. */
 const QUIET_MS = 3000;
-/** The reconciliation returns after so long without progress, so that a request is seen. */
-const STALL_MS = 5000;
-/** The outage after which nodes check etcd's state: at least, and in failover timeouts. */
-const OUTAGE_MS_MIN = 10_000;
-const OUTAGE_TIMEOUTS = 20;
-/** They notice an outage only with their next request. */
-const OUTAGE_MARGIN_MS = 3000;
-
-/** Dependencies of {@linkcode Machine}. */
-export interface MachineParts {
-  readonly host: EtcdHost;
-  /** It is locked. */
-  readonly folder: MachineFolder;
-  readonly connections: Connections;
-  /** Undefined with an external etcd. */
-  readonly http: HttpClient | undefined;
-  readonly readyLines: readonly string[];
-}
+/** A machine that starts has this long to learn that it was removed, before its nodes run. */
+const VERDICT_MS = 3000;
 
 /** Every step is idempotent, so the process may be killed at any point. */
 export class Machine {
   readonly #parts: MachineParts;
-  readonly #node: LocalNode;
-  readonly #supervisor: NodeSupervisor;
-  readonly #etcd: EtcdMember | undefined;
-  readonly #admin: AdminParts;
-  /** The lines about obstacles since the machine was last ready. */
+  readonly #leader: Leader;
+  readonly #ended = Promise.withResolvers<void>();
+  /** The lines about obstacles since the last step that had none. */
   readonly #said = new Set<string>();
+  /** The version whose progress is logged. */
+  #logged: Plan;
   #progressMs: number;
   #maintainedMs = -Infinity;
-  #hasAnswered = false;
-  #isReady = false;
+  /** Undefined while all nodes are known to be ready. */
+  #readiness: Readiness | undefined = undefined;
+  #announced: "nothing" | "ready" | "broken" = "nothing";
+  /** The nodes have worked, so what fails now may get better. */
+  #isProven = false;
   #isEnding = false;
   #failure: string | undefined = undefined;
 
-  constructor(parts: MachineParts) {
-    const { host, folder, connections, http } = parts;
-    const { clock, files, sleep } = host;
-    this.#parts = parts;
-    this.#progressMs = clock.monotonicMs();
-    [this.#node] = folder.cluster.nodes;
-    this.#supervisor = new NodeSupervisor(host, this.#node);
-    const terminal = {
-      columns: () => undefined,
-      write: (line: string) => this.#sayOnce(line.trimEnd()),
-    };
-    this.#admin = {
-      connections,
-      clock,
-      files,
-      sleep,
-      seeds: [],
-      local: undefined,
-      screen: new Screen(terminal, clock),
-      waitMs: STALL_MS,
-    };
-    this.#etcd = http && new EtcdMember({
-      host,
-      folder,
-      http,
-      connections,
-      fail: (reason) => this.#fail(reason),
+  /** The folder must be locked. */
+  constructor(host: Host, folder: MachineFolder) {
+    const { hasEtcd, plan } = folder.facts;
+    const plans = new PlanStore(host, folder);
+    const fail = (reason: string): void => this.#fail(reason);
+    const nodes = new NodeSet(host, folder, {
+      onStart: () => this.#readiness = new Readiness(host, folder),
+      isHopeless: (reason) => {
+        if (!this.#isProven) fail(reason);
+        return !this.#isProven;
+      },
+      onEnd: () => {
+        if (!this.#isEnding) this.end();
+        this.#ended.resolve();
+      },
     });
+    const etcd = hasEtcd ? new EtcdMember(host, folder, fail) : undefined;
+    this.#parts = { host, folder, plans, nodes, etcd };
+    this.#leader = new Leader(host, folder, plans);
+    this.#logged = plan;
+    this.#progressMs = host.clock.monotonicMs();
   }
 
-  /** Resolves when both processes have ended: to the reason, unless somebody wanted that. */
+  /** Resolves when all processes have ended: to the reason, unless somebody wanted that. */
   async run(): Promise<string | undefined> {
-    let running = Promise.resolve();
+    const { etcd, plans } = this.#parts;
     try {
-      await this.#etcd?.resume();
-      this.#progressMs = this.#parts.host.clock.monotonicMs();
-      running = this.#supervisor.run((reason) => {
-        if (this.#hasAnswered) return false;
-        this.#fail(`The node cannot start: ${reason}`);
-        return true;
-      });
-      await Promise.race([running, this.#serve()]);
+      await Promise.race([this.#ended.promise, this.#serve()]);
     } finally {
       if (!this.#isEnding) this.end();
       // A master needs etcd to hand over.
-      await running;
-      await this.#etcd?.close();
+      await this.#ended.promise;
+      await plans[Symbol.asyncDispose]();
+      await etcd?.close();
     }
     return this.#failure;
   }
 
-  /** Ends the node, and then etcd; the second time, without saving the node's data. */
+  /** Ends the nodes, and then etcd; the second time, without saving the nodes' data. */
   end(): void {
     this.#isEnding = true;
-    this.#supervisor.end();
+    this.#leader.end();
+    this.#parts.nodes.end();
   }
 
   #fail(reason: string): void {
@@ -121,81 +112,159 @@ export class Machine {
   }
 
   async #serve(): Promise<void> {
-    const { clock, sleep } = this.#parts.host;
-    while (!this.#isEnding) {
-      try {
-        await this.#step();
-      } catch (error) {
-        if (error instanceof FolderError && !this.#isReady) {
-          return this.#fail(error.message);
-        }
-        if (!OBSTACLES.some((kind) => error instanceof kind)) throw error;
-        if (clock.monotonicMs() - this.#progressMs > QUIET_MS) {
-          const text = (error as Error).message
-            .replace(/^No progress for \S+ s: |\.$/g, "");
-          this.#sayOnce(`Waiting: ${text}.`);
-        }
+    const { host: { clock, sleep }, folder, etcd, nodes } = this.#parts;
+    await etcd?.resume();
+    const endMs = clock.monotonicMs() + VERDICT_MS;
+    while (folder.facts.hasJoined && clock.monotonicMs() < endMs) {
+      if (await this.#fetchPlan().catch((error) => void waitingLine(error))) {
+        break;
       }
-      await sleep(this.#isReady ? LOOK_MS : RETRY_MS);
+      await sleep(BUSY_MS);
+    }
+    nodes.follow();
+    while (!this.#isEnding) {
+      // Nodes can serve without etcd, so neither step waits for the other.
+      const areDone = [
+        await this.#attempt(() => this.#watchNodes()),
+        await this.#attempt(() => this.#followPlan()),
+      ];
+      if (!areDone.includes(undefined)) {
+        this.#progressMs = clock.monotonicMs();
+        this.#said.clear();
+      }
+      const isIdle = !areDone.includes(false) && this.#announced !== "nothing";
+      await sleep(isIdle && folder.facts.own !== LOCAL ? IDLE_MS : BUSY_MS);
     }
   }
 
-  #sayOnce(text: string): void {
-    if (this.#isEnding || this.#said.has(text)) return;
-    this.#said.add(text);
-    this.#parts.host.log(text);
+  /** Resolves to the step's result, or to undefined after logging its obstacle. */
+  async #attempt(step: () => Promise<boolean>): Promise<boolean | undefined> {
+    if (this.#isEnding) return false;
+    const { clock, log } = this.#parts.host;
+    try {
+      return await step();
+    } catch (error) {
+      const line = waitingLine(error);
+      const isQuiet = clock.monotonicMs() - this.#progressMs < QUIET_MS;
+      if (this.#isEnding || isQuiet || this.#said.has(line)) return;
+      this.#said.add(line);
+      log(line);
+    }
   }
 
-  async #step(): Promise<void> {
-    const { host, folder, readyLines } = this.#parts;
-    if (!this.#hasAnswered) await this.#checkNode();
-    if (folder.facts.takeOver !== undefined) await this.#takeOver();
-    if (this.#isReady) return await this.#maintain();
-    await this.#etcd?.join();
-    await joinShard(this.#admin, folder.facts);
-    await this.#etcd?.retire();
-    if (folder.facts.takeOver !== undefined) return;
-    folder.change({ hasJoined: true, leaving: [], lostNodes: undefined });
-    this.#parts.connections.close();
-    this.#isReady = true;
-    this.#said.clear();
-    for (const line of readyLines) host.log(line);
+  /** Logs when the nodes are ready, or why they are not. Resolves to whether nothing is awaited. */
+  async #watchNodes(): Promise<boolean> {
+    const { host, folder, plans } = this.#parts;
+    const readiness = this.#readiness;
+    if (readiness === undefined) return true;
+    const { own, hasJoined } = folder.facts;
+    const { state, line, haveAllAnswered, needsRepair } = await readiness
+      .look();
+    if (this.#isEnding) return false;
+    if (haveAllAnswered && !this.#isProven) {
+      if (own !== LOCAL) await this.#checkAddress();
+      this.#isProven = true;
+    }
+    if (needsRepair && hasJoined) {
+      await plans.update((plan) => plan.change ? plan : withRequest(plan, {}));
+    }
+    if (state === "waiting") {
+      // The plan's obstacles are more to the point.
+      if (line !== undefined && this.#said.size === 0) host.log(line);
+      return false;
+    }
+    if (state === "ready" && readiness === this.#readiness) {
+      this.#readiness = undefined;
+    }
+    if (state !== this.#announced) {
+      for (const text of line ? [line] : readyLines(folder)) host.log(text);
+    }
+    this.#announced = state;
+    return true;
   }
 
   /** Another process at this machine's address must not lose its place to this one. */
-  async #checkNode(): Promise<void> {
+  async #checkAddress(): Promise<void> {
     const { host, folder } = this.#parts;
-    using client = await NodeClient.connect(host, this.#node);
-    const id = await client.text("CLUSTER", "MYID");
-    const { name, self } = await askOwn(this.#admin, folder.facts);
-    if (self.id !== id) {
-      throw new FolderError(`${name} is not this machine, but another node.`);
-    }
-    this.#hasAnswered = true;
-    this.#progressMs = host.clock.monotonicMs();
+    const { own } = folder.facts;
+    using local = new LocalCluster(host, folder);
+    const [[near], [far]] = await Promise.all([
+      local.askOwn(),
+      askMachines(local, [own]),
+    ]);
+    if (!isReport(near)) throw new AdminError(near.problem);
+    if (!isReport(far)) throw new AdminError(problemOf(far));
+    if (near.self.id === far.self.id) return;
+    this.#fail(`${own} is not this machine, but another node.`);
   }
 
-  async #takeOver(): Promise<void> {
-    const { host, folder } = this.#parts;
-    this.#isReady = false;
-    if (folder.facts.takeOver === "etcd") {
-      const { clusterFailoverTimeout } = this.#node.settings;
-      await this.#etcd!.takeOver(
-        OUTAGE_MARGIN_MS +
-          Math.max(OUTAGE_MS_MIN, OUTAGE_TIMEOUTS * clusterFailoverTimeout),
-      );
-      this.#progressMs = host.clock.monotonicMs();
+  /** Reads the plan, keeps a copy of it, and gives the nodes what follows from it. */
+  async #fetchPlan(): Promise<Plan> {
+    const { host, folder, plans, nodes } = this.#parts;
+    const plan = (await plans.read())!;
+    const { own } = folder.facts;
+    nodes.adopt(plan);
+    if (!plan.nodes.includes(nodeName(own, 1))) this.#fail(folder.removedLine);
+    for (const line of progressSince(this.#logged, plan)) {
+      // Founding a cluster on one machine is routine.
+      const isRoutine = own === LOCAL && this.#announced === "nothing";
+      if (!isRoutine) host.log(line);
     }
-    if (folder.facts.takeOver !== "node") return;
-    await takeShard(this.#admin, folder.facts);
-    folder.change({ takeOver: undefined });
+    this.#logged = plan;
+    return plan;
   }
 
-  async #maintain(): Promise<void> {
-    const nowMs = this.#parts.host.clock.monotonicMs();
-    if (nowMs - this.#maintainedMs < MAINTENANCE_MS) return;
+  /** Resolves to whether nothing is under way. */
+  async #followPlan(): Promise<boolean> {
+    const parts = this.#parts;
+    const { folder, nodes } = parts;
+    const { own, hasJoined, lost } = folder.facts;
+    if (lost !== undefined) await continueTakeOver(parts);
+    if (!hasJoined) {
+      if (!this.#isProven) return false;
+      await join(parts);
+      this.#logged = folder.facts.plan;
+      this.#parts.host.log("This machine has joined.");
+    }
+    const plan = await this.#fetchPlan().catch(async (error) => {
+      const isExplained = error instanceof StoreError && own !== LOCAL;
+      throw isExplained ? await storeProblem(parts, error) : error;
+    });
+    if (this.#isEnding) return false;
+    nodes.follow();
+    const hasSettings = await nodes.applySettings();
+    await this.#discard(plan);
+    await this.#leader.consider(own, plan);
+    await this.#tendEtcd(plan);
+    await takeTurn(parts, plan);
+    return hasSettings && isSettled(plan);
+  }
+
+  /** Deletes the nodes that a change has removed, once they have stopped. */
+  async #discard({ discarded }: Plan): Promise<void> {
+    const { folder, nodes, plans } = this.#parts;
+    const { own } = folder.facts;
+    const numbers = numbersOn(own, discarded)
+      .filter((number) => !nodes.has(number));
+    if (numbers.length === 0) return;
+    for (const number of numbers) folder.nodeFiles.remove(number);
+    const names = numbers.map((number) => nodeName(own, number));
+    await plans.update((plan) => ({
+      ...plan,
+      discarded: without(plan.discarded, names),
+    }));
+  }
+
+  async #tendEtcd({ change }: Plan): Promise<void> {
+    const { host, etcd, plans } = this.#parts;
+    const nowMs = host.clock.monotonicMs();
+    const isDue = nowMs - this.#maintainedMs >= MAINTENANCE_MS;
+    if (etcd === undefined || !isDue && change === undefined) return;
+    if (await etcd.follow()) {
+      await plans.update((plan) => plan.change ? plan : withRequest(plan, {}));
+    }
+    if (!isDue) return;
     this.#maintainedMs = nowMs;
-    await this.#etcd?.maintain();
-    this.#said.clear();
+    await etcd.maintain();
   }
 }

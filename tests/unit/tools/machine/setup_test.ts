@@ -4,7 +4,7 @@ import { signedParts } from "../../../../src/base/certificate_names.ts";
 import { ListenError } from "../../../../src/base/listen_error.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { readSecrets } from "../../../../src/tools/common/secret_file.ts";
-import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
+import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
 import {
   clientPassword,
   credentialsOf,

@@ -1,4 +1,4 @@
-/** The errors of a local cluster's files. */
+/** The errors of a machine's files. */
 
 /** Text of a configuration that no node can start with; the message says why. */
 export class ConfigurationError extends Error {
@@ -9,3 +9,6 @@ export class ConfigurationError extends Error {
 export class FolderError extends Error {
   override readonly name = "FolderError";
 }
+
+/** Another process is editing the folder, which takes a moment. */
+export class FolderBusyError extends FolderError {}

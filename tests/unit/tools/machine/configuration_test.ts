@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import {
   readConfiguration,
   withDirectives,
-} from "../../../../src/tools/local_cluster/configuration.ts";
-import { ConfigurationError } from "../../../../src/tools/local_cluster/errors.ts";
+} from "../../../../src/tools/machine/configuration.ts";
+import { ConfigurationError } from "../../../../src/tools/machine/errors.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 
 Deno.test("directives take the place of all lines of their names, aliases and cases included", () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import {
   parseOptions,
   type StartOptions,
-} from "../../../../src/tools/local_cluster/options.ts";
+} from "../../../../src/tools/machine/options.ts";
 import { UsageError } from "../../../../src/base/tool_options.ts";
 
 const NONE: StartOptions = {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fromBytes } from "../../../../src/base/byte_string.ts";
-import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
-import { FolderError } from "../../../../src/tools/local_cluster/errors.ts";
-import type { StartOptions } from "../../../../src/tools/local_cluster/options.ts";
+import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
+import { FolderError } from "../../../../src/tools/machine/errors.ts";
+import type { StartOptions } from "../../../../src/tools/machine/options.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 
 const CORES = 2;

@@ -3,6 +3,7 @@
  * would read them. All texts are byte strings.
  */
 
+import { DEFAULT_USER } from "../../acl/mod.ts";
 import { lowerCase, toText, trimAscii } from "../../base/byte_string.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import {
@@ -74,7 +75,12 @@ export type NodeSettings =
   & PersistenceValues
   & ReplicationValues
   & ClusterValues
-  & { readonly hasRenames: boolean };
+  & {
+    readonly hasRenames: boolean;
+    readonly hasDefaultUser: boolean;
+    /** The options that are ports, by their names. */
+    readonly ports: ReadonlyMap<string, number>;
+  };
 
 /** Values of all options, as a node reads them. Throws {@linkcode ConfigurationError}. */
 export function readConfiguration(files: Files, text: string): NodeSettings {
@@ -84,7 +90,15 @@ export function readConfiguration(files: Files, text: string): NodeSettings {
     ...REPLICATION_OPTIONS,
     ...CLUSTER_OPTIONS,
   ]);
-  return { ...values, hasRenames: directives.renames.length > 0 };
+  const ports = OPTION_TABLE.options
+    .filter(({ name }) => /(?:^|-)port$/.test(name))
+    .map((option) => [option.name, Number(config.exactText(option))] as const);
+  return {
+    ...values,
+    hasRenames: directives.renames.length > 0,
+    hasDefaultUser: directives.users.some(([name]) => name === DEFAULT_USER),
+    ports: new Map(ports),
+  };
 }
 
 /** The configuration that a node would make of a text. Throws {@linkcode ConfigurationError}. */

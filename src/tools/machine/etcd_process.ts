@@ -1,17 +1,25 @@
 /** The process of a machine's etcd member. */
 
+import { lookup } from "node:dns/promises";
+import { isIP } from "node:net";
 import { ConnectError } from "../../base/connect_error.ts";
 import type {
   ProgramEnd,
   Programs,
   RunningProgram,
 } from "../../base/interfaces.ts";
-import { type Address, addressText } from "../common/address.ts";
-import { FolderError } from "../local_cluster/errors.ts";
-import type { Host } from "../local_cluster/host.ts";
-import { Supervisor } from "../local_cluster/supervisor.ts";
-import { etcdUrl, PORT_OFFSETS } from "./addresses.ts";
+import {
+  addressOfMachine,
+  boundHosts,
+  etcdUrl,
+  localHost,
+  PORT_OFFSETS,
+} from "./addresses.ts";
+import { FolderError } from "./errors.ts";
 import type { MachineFolder } from "./folder.ts";
+import type { Access, Host } from "./parts.ts";
+import type { MachineName } from "./plan.ts";
+import { Process } from "./process.ts";
 
 /** The reason with which a member ends that the others no longer have. */
 export const REMOVED = "it was removed from its cluster";
@@ -23,14 +31,23 @@ const SHUTDOWN_MS_MAX = 10_000;
 
 /** How a member begins. etcd ignores `members` and `state` once it has data. */
 export interface EtcdStart {
-  readonly members: readonly Address[];
+  readonly members: readonly MachineName[];
   /** `alone`: it removes all other members from its data. */
   readonly state: "new" | "existing" | "alone";
 }
 
-/** Dependencies of {@linkcode EtcdSupervisor}. */
-export interface EtcdHost extends Host {
-  readonly etcdPath: string;
+/** Its output cannot be read, but a release that does not know a flag refuses it. */
+function tryFlag(
+  programs: Programs,
+  etcdPath: string,
+  flag: string,
+): Promise<ProgramEnd> {
+  return programs.start(etcdPath, {
+    args: [flag, "--version"],
+    directory: ".",
+    hasOutput: false,
+    isForeign: true,
+  }).end;
 }
 
 /** Throws {@linkcode FolderError} with the way to install etcd, unless it runs. */
@@ -38,13 +55,11 @@ export async function requireEtcd(
   programs: Programs,
   etcdPath: string,
 ): Promise<void> {
-  const { code, errorText } = await programs.start(etcdPath, {
-    // Its output cannot be read, but releases before 3.4 refuse this flag.
-    args: ["--log-level=warn", "--version"],
-    directory: ".",
-    hasOutput: false,
-    isForeign: true,
-  }).end;
+  const { code, errorText } = await tryFlag(
+    programs,
+    etcdPath,
+    "--log-level=warn",
+  );
   if (code === 0) return;
   const problem = errorText.includes("not defined: -log-level")
     ? "is too old"
@@ -57,16 +72,42 @@ export async function requireEtcd(
 }
 
 /** Runs etcd with mutual TLS for clients and peers, and restarts it however it ends. */
-export class EtcdSupervisor extends Supervisor<EtcdHost> {
+export class EtcdProcess extends Process {
   readonly #folder: MachineFolder;
-  readonly #own: Address;
+  readonly #own: MachineName;
   #start: EtcdStart;
+  #hosts: readonly string[] = [];
+  #hasNewNames = false;
 
-  constructor(host: EtcdHost, folder: MachineFolder, start: EtcdStart) {
+  private constructor(host: Host, folder: MachineFolder, start: EtcdStart) {
     super(host, "etcd");
     this.#folder = folder;
     this.#own = folder.facts.own;
     this.#start = start;
+  }
+
+  /** One that listens where the first node does. */
+  static async prepare(
+    host: Host,
+    folder: MachineFolder,
+    start: EtcdStart,
+  ): Promise<EtcdProcess> {
+    const process = new EtcdProcess(host, folder, start);
+    const { bind } = folder.nodes[0].settings;
+    // etcd binds no names, and takes this address for all of IPv4 and IPv6.
+    const hosts = boundHosts(host.network, bind) ?? ["0.0.0.0"];
+    process.#hosts = await Promise.all(hosts.map(async (name) => {
+      if (isIP(name)) return name;
+      return (await lookup(name).catch(() => ({ address: name }))).address;
+    }));
+    return process;
+  }
+
+  /** A package manager may have replaced etcd since its last start. */
+  protected override async beforeStart(): Promise<void> {
+    const { programs, etcdPath } = this.host;
+    const flag = "--peer-skip-client-san-verification";
+    this.#hasNewNames = (await tryFlag(programs, etcdPath, flag)).code === 0;
   }
 
   /** A restart must not remove the members that join from now on. */
@@ -103,19 +144,21 @@ export class EtcdSupervisor extends Supervisor<EtcdHost> {
     const own = this.#own;
     const { members, state } = this.#start;
     const { cacert, cert, key } = this.#folder.tlsPaths;
-    // A name or an address behind NAT cannot be bound. This one includes IPv6.
-    const bound = { ...own, host: "0.0.0.0" };
+    const urls = (kind: "etcd" | "etcdPeers"): string =>
+      [...new Set(this.#hosts)].map((host) => etcdUrl(own, kind, host)).join();
+    // 3.6 refuses both names together, and 3.7 ignores the old one.
+    const prefix = this.#hasNewNames ? "" : "EXPERIMENTAL_";
     return {
       // It would take the place of all these.
       CONFIG_FILE: "",
-      NAME: addressText(own),
+      NAME: own,
       DATA_DIR: this.#folder.etcdPath,
-      LISTEN_CLIENT_URLS: etcdUrl(bound, "etcd"),
-      LISTEN_PEER_URLS: etcdUrl(bound, "etcdPeers"),
+      LISTEN_CLIENT_URLS: urls("etcd"),
+      LISTEN_PEER_URLS: urls("etcdPeers"),
       ADVERTISE_CLIENT_URLS: etcdUrl(own, "etcd"),
       INITIAL_ADVERTISE_PEER_URLS: etcdUrl(own, "etcdPeers"),
       INITIAL_CLUSTER: members
-        .map((one) => `${addressText(one)}=${etcdUrl(one, "etcdPeers")}`)
+        .map((one) => `${one}=${etcdUrl(one, "etcdPeers")}`)
         .join(),
       INITIAL_CLUSTER_STATE: state === "new" ? "new" : "existing",
       FORCE_NEW_CLUSTER: `${state === "alone"}`,
@@ -128,7 +171,7 @@ export class EtcdSupervisor extends Supervisor<EtcdHost> {
       PEER_TRUSTED_CA_FILE: cacert,
       PEER_CLIENT_CERT_AUTH: "true",
       // Behind NAT, or with several interfaces, a peer comes from another address.
-      EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION: "true",
+      [`${prefix}PEER_SKIP_CLIENT_SAN_VERIFICATION`]: "true",
       AUTO_COMPACTION_MODE: "periodic",
       AUTO_COMPACTION_RETENTION: "5m",
       // The entries since a snapshot stay in memory.
@@ -163,12 +206,16 @@ export class EtcdSupervisor extends Supervisor<EtcdHost> {
  * of SIGPIPE when it logs that it has rejected a connection.
  */
 export async function endOrphan(
-  { connect, sleep }: Pick<Host, "connect" | "sleep">,
-  { port }: Address,
+  { network, sleep }: Access,
+  { facts, numbers, nodeFiles }: MachineFolder,
 ): Promise<void> {
+  const [{ settings }] = nodeFiles.read([1, ...numbers]);
+  const host = localHost(network, settings.bind);
+  const port = addressOfMachine(facts.own).port + PORT_OFFSETS.etcd;
   for (let attempt = 0; attempt < ORPHAN_ATTEMPTS; attempt++) {
     try {
-      const stream = await connect(port + PORT_OFFSETS.etcd);
+      const target = { kind: "tcp", host, port } as const;
+      const stream = await network.connect(target, SHUTDOWN_MS_MAX);
       await stream.write(new TextEncoder().encode("not TLS\n")).catch(() => {});
       stream.close();
     } catch (error) {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { ConnectError } from "../../../../src/base/connect_error.ts";
-import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
-import type { Host } from "../../../../src/tools/local_cluster/host.ts";
-import { Service } from "../../../../src/tools/local_cluster/service.ts";
+import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
+import type { Host } from "../../../../src/tools/machine/host.ts";
+import { Service } from "../../../../src/tools/machine/service.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
 

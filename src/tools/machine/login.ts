@@ -16,9 +16,9 @@ import type { NodeSettings } from "./configuration.ts";
  */
 export function loginOf(
   files: Files,
-  node: { kind?: string; directory: string; settings: NodeSettings },
+  node: { directory: string; settings: NodeSettings },
 ): { readonly user: string | null; readonly password: string | null } {
-  const { kind, directory, settings } = node;
+  const { directory, settings } = node;
   const { clusterConfigFile, clusterSecret, clusterStore } = settings;
   const copy = readCopy(
     files,
@@ -26,7 +26,9 @@ export function loginOf(
   );
   const hasCatalog = copy === undefined ||
     copy?.items.some(({ entry }) => entry !== undefined);
-  const secret = (hasCatalog || kind === "serve" || settings.hasRenames) &&
+  const isNeeded = hasCatalog || settings.clusterCertificates !== null ||
+    settings.hasRenames;
+  const secret = isNeeded &&
     (clusterSecret
       ? toBytes(clusterSecret)
       : readSecret(files, clusterStore.slice("file:".length)));

@@ -4,8 +4,8 @@ import { toText } from "../../base/byte_string.ts";
 import { EXIT_ENVIRONMENT, EXIT_OK } from "../../base/exit_code.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { ProgramEnd, RunningProgram } from "../../base/interfaces.ts";
-import type { LocalNode } from "./folder.ts";
-import type { Host } from "./host.ts";
+import type { LocalNode } from "./node_files.ts";
+import type { Host } from "./parts.ts";
 
 /** Pause before a process is started again; it doubles each time. */
 const PAUSE_MS_MIN = 100;
@@ -16,17 +16,20 @@ const STEADY_MS = 60_000;
 const LOG_BYTES = 4096;
 
 /** Supervises one process. */
-export abstract class Supervisor<OwnHost extends Host = Host> {
-  protected readonly host: OwnHost;
+export abstract class Process {
+  protected readonly host: Host;
   readonly #name: string;
   protected program: RunningProgram | undefined = undefined;
   #isEnding = false;
+  #isRestarting = false;
   readonly #ending = Promise.withResolvers<void>();
 
-  constructor(host: OwnHost, name: string) {
+  constructor(host: Host, name: string) {
     this.host = host;
     this.#name = name;
   }
+
+  protected beforeStart?(): Promise<void>;
 
   protected abstract start(): RunningProgram;
 
@@ -53,11 +56,16 @@ export abstract class Supervisor<OwnHost extends Host = Host> {
     const name = this.#name;
     let pauseMs = PAUSE_MS_MIN;
     while (!this.#isEnding) {
+      if (this.beforeStart) await this.beforeStart();
+      if (this.#isEnding) return;
       const startedMs = clock.monotonicMs();
       const program = this.program = this.start();
       const end = await program.end;
       this.program = undefined;
+      const wasRestarted = this.#isRestarting;
+      this.#isRestarting = false;
       if (this.#isEnding) return;
+      if (wasRestarted) continue;
       const reason = this.reasonOf(program.id, end);
       if (reason === undefined) {
         log(`${name} was shut down and will not be restarted.`);
@@ -74,6 +82,17 @@ export abstract class Supervisor<OwnHost extends Host = Host> {
     }
   }
 
+  /** Whether the process that is to be restarted has yet to end. */
+  get isRestarting(): boolean {
+    return this.#isRestarting;
+  }
+
+  /** Ends it in an orderly way, and starts the program that is installed then. */
+  restart(): void {
+    this.#isRestarting = this.isRunning;
+    this.program?.signal("SIGTERM");
+  }
+
   /** Ends it in an orderly way; the second time, a node does not save its data. */
   end(): void {
     this.program?.signal(this.#isEnding ? "SIGINT" : "SIGTERM");
@@ -83,15 +102,19 @@ export abstract class Supervisor<OwnHost extends Host = Host> {
 }
 
 /** Supervises the process of one node. */
-export class NodeSupervisor extends Supervisor {
+export class NodeProcess extends Process {
   readonly node: LocalNode;
+  readonly #onStart: () => void;
 
-  constructor(host: Host, node: LocalNode) {
+  /** @param onStart is called before each start */
+  constructor(host: Host, node: LocalNode, onStart: () => void) {
     super(host, node.name);
     this.node = node;
+    this.#onStart = onStart;
   }
 
   protected override start(): RunningProgram {
+    this.#onStart();
     const { programs, serverPath } = this.host;
     const { directory, configurationPath } = this.node;
     return programs.start(serverPath, {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { readyLines } from "../../../../src/tools/local_cluster/announcements.ts";
-import type { Directive } from "../../../../src/tools/local_cluster/configuration.ts";
-import { ClusterFolder } from "../../../../src/tools/local_cluster/folder.ts";
+import { readyLines } from "../../../../src/tools/machine/announcements.ts";
+import type { Directive } from "../../../../src/tools/machine/configuration.ts";
+import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
 import {
   awaitReplication,
   replicationProblem,
-} from "../../../../src/tools/local_cluster/replication.ts";
+} from "../../../../src/tools/machine/replication.ts";
 import { ConnectError } from "../../../../src/base/connect_error.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock } from "./_support.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { NodeSupervisor } from "../../../../src/tools/local_cluster/supervisor.ts";
+import { NodeSupervisor } from "../../../../src/tools/machine/supervisor.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
-import type { NodeSettings } from "../../../../src/tools/local_cluster/configuration.ts";
+import type { NodeSettings } from "../../../../src/tools/machine/configuration.ts";
 
 const NODE = {
   name: "node1",

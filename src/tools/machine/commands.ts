@@ -1,0 +1,235 @@
+/** The commands that edit a cluster's plan, and follow the supervisors as they carry it out. */
+
+import { toText } from "../../base/byte_string.ts";
+import { UsageError } from "../../base/tool_options.ts";
+import { StoreError } from "../../cluster/metadata_store/store.ts";
+import { discoverCluster } from "../cluster_admin/discovery.ts";
+import type { Options } from "../cluster_admin/options.ts";
+import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
+import { servingShards } from "../cluster_admin/resharding.ts";
+import { readSecrets } from "../common/secret_file.ts";
+import { addressOfMachine, parseMachines } from "./addresses.ts";
+import { SECRET_LENGTH_MIN } from "./credentials.ts";
+import type { MachineFolder } from "./folder.ts";
+import type { LocalCluster } from "./local_cluster.ts";
+import { count } from "./options.ts";
+import type { Access } from "./parts.ts";
+import {
+  isSettled,
+  type Plan,
+  progressSince,
+  type Rollout,
+  withMachines,
+  withRequest,
+} from "./plan.ts";
+import { PlanStore } from "./plan_store.ts";
+import { fingerprintOf, seal } from "./secrets.ts";
+import { checkRoom } from "./setup.ts";
+import { requestTakeOver } from "./take_over.ts";
+
+const POLL_MS = 200;
+/** Waits for data that are being copied, which may take any time. */
+const COPYING =
+  /is loading|being migrated\.|is writing its data|still has keys/;
+
+/** Dependencies of {@linkcode followPlan}. */
+interface FollowParts extends Pick<Access, "clock" | "sleep"> {
+  say(line: string): void;
+  /** How long to wait for progress; by default for ever. */
+  readonly waitMs?: number;
+}
+
+/** What a command works with. */
+interface Context {
+  readonly parts: AdminParts;
+  readonly local: LocalCluster;
+  readonly plans: PlanStore;
+  readonly options: Options;
+}
+
+/** Asks for something, and resolves to the plan that has it and the line to end with. */
+type Command = (context: Context) => Promise<readonly [Plan, string]>;
+
+/** Prints the progress since a version until nothing is under way. */
+export async function followPlan(
+  { clock, sleep, say, waitMs = Infinity }: FollowParts,
+  folder: MachineFolder,
+  plans: PlanStore,
+  asked: Plan,
+): Promise<void> {
+  let progressMs = clock.monotonicMs();
+  for (let seen = asked; !isSettled(seen); await sleep(POLL_MS)) {
+    let reason = seen.progress.lines.at(-1) ?? "";
+    // The copy of a machine that was removed is the last that it can read.
+    const hasLeft = folder.numbers.length === 0;
+    if (!hasLeft) folder.requireRunning();
+    const plan = hasLeft
+      ? folder.facts.plan
+      : await plans.read().catch((error) => {
+        if (!(error instanceof StoreError)) throw error;
+        reason = `Waiting: ${error.message}.`;
+      }) ?? seen;
+    const lines = progressSince(seen, plan);
+    lines.forEach((line) => say(line));
+    if (hasLeft) return;
+    seen = plan;
+    const isMoving = COPYING.test(reason) ||
+      lines.some((line) => !line.startsWith("Waiting"));
+    if (isMoving) progressMs = clock.monotonicMs();
+    if (clock.monotonicMs() - progressMs <= waitMs) continue;
+    throw new AdminError(
+      `No progress for ${
+        waitMs / 1000
+      } s. The supervisors keep trying; aikv-cluster status shows what is down. ${reason}`,
+    );
+  }
+}
+
+const resize: Command = async ({ parts, local, plans, options }) => {
+  const given = options.command === "add-shard"
+    ? undefined
+    : count("--shards", options.text("shards"), 1);
+  const replicas = count("--replicas", options.text("replicas"), 0);
+  const acceptsDataLoss = options.isYes("accept-data-loss");
+  const isAdding = options.command === "add-shard";
+  if ((given ?? replicas) === undefined && !acceptsDataLoss && !isAdding) {
+    throw new UsageError("resize requires --shards or --replicas");
+  }
+  const present = given ?? servingShards(await discoverCluster(parts)).length;
+  const plan = await plans.update((old) => {
+    const shards = given ?? (old.change?.shards ?? present) + Number(isAdding);
+    const plan = { ...old, replicas: replicas ?? old.replicas };
+    const { facts } = local.folder;
+    checkRoom(local.nodes[0].settings, { ...facts, plan }, shards);
+    const isAsked = old.change?.shards === shards && !acceptsDataLoss &&
+      plan.replicas === old.replicas;
+    return isAsked ? old : withRequest(plan, {
+      ...(given !== undefined || isAdding) && { shards },
+      ...replicas !== undefined && { dropsReplicas: true },
+      ...acceptsDataLoss && { acceptsDataLoss },
+      nodes: undefined,
+    });
+  });
+  return [plan, "The cluster is resized, and all replicas are in sync."];
+};
+
+const removeMachine: Command = async ({ local, plans, options }) => {
+  if (local.isOnOneMachine) {
+    throw new AdminError("A cluster of aikv-cluster start has one machine.");
+  }
+  const { port } = addressOfMachine(local.folder.facts.own);
+  const going = parseMachines("--machine", options.required("machine"), port);
+  const acceptsDataLoss = options.isYes("accept-data-loss");
+  const plan = await plans.update((old) => {
+    const { machines, leaving } = old;
+    const unknown = going
+      .find((one) => !machines.includes(one) && !leaving.includes(one));
+    if (unknown !== undefined) {
+      throw new AdminError(
+        `${unknown} is not in the cluster, whose machines are ${
+          machines.join(", ")
+        }.`,
+      );
+    }
+    if (machines.every((one) => going.includes(one))) {
+      throw new AdminError("The last machine cannot be removed.");
+    }
+    const request = acceptsDataLoss ? { acceptsDataLoss } : {};
+    return withRequest(withMachines(old, [], going), request);
+  });
+  return [plan, `Removed from the cluster: ${going.join(", ")}.`];
+};
+
+/** One that is under way already is followed, so that an interrupted command can be run again. */
+function roll(plans: PlanStore, secret: Rollout["secret"]): Promise<Plan> {
+  return plans.update((plan) => {
+    const { rollout } = plan;
+    if (rollout === undefined) {
+      return {
+        ...plan,
+        rollout: { round: 1, done: [], restarted: [], secret },
+      };
+    }
+    if (rollout.secret?.fingerprint === secret?.fingerprint) return plan;
+    const other = rollout.secret ? "change of the secret" : "restart";
+    throw new AdminError(
+      `A ${other} is under way, and must end first. aikv-cluster status shows what it waits for.`,
+    );
+  });
+}
+
+const restart: Command = async ({ plans }) => [
+  await roll(plans, undefined),
+  "All nodes have been restarted, and are in sync.",
+];
+
+const rotateSecret: Command = async ({ parts, local, plans, options }) => {
+  if (options.text("persist") !== undefined) {
+    throw new UsageError("The machines of serve always save their secret");
+  }
+  const path = options.required("secret-file");
+  const [next] = readSecrets(parts.files, path, SECRET_LENGTH_MIN, 1);
+  const present = toText(local.nodes[0].settings.clusterSecret!);
+  const sealed = seal(present, next);
+  return [
+    await roll(plans, { sealed, fingerprint: fingerprintOf(next) }),
+    "The secret is changed, and saved in each machine's directory. Put it into their --secret-file too: a new machine, or one that has lost its disk, needs it.",
+  ];
+};
+
+const takeOver: Command = async ({ parts, local, plans, options }) => {
+  const acceptsDataLoss = options.isYes("accept-data-loss");
+  await requestTakeOver(parts, local, plans, acceptsDataLoss);
+  return [
+    local.folder.facts.plan,
+    "The machines that are left serve again. Add others with aikv-cluster serve and empty directories.",
+  ];
+};
+
+const COMMANDS: Readonly<Record<string, Command>> = {
+  "resize": resize,
+  "add-shard": resize,
+  "remove-machine": removeMachine,
+  "restart": restart,
+  "rotate-secret": rotateSecret,
+  "take-over": takeOver,
+};
+
+/**
+ * Runs a command if it is the supervisors' to carry out, and resolves to whether it is. Any
+ * other change waits here until they are idle.
+ */
+export async function runSupervised(
+  access: Access,
+  parts: AdminParts,
+  local: LocalCluster,
+  options: Options,
+): Promise<boolean> {
+  const { command, waitMs } = options;
+  const { folder, isOnOneMachine } = local;
+  const isByName = command === "add-shard"
+    ? options.text("shard") !== undefined
+    : ["apply", "remove-shard", "replace"].includes(command);
+  if (isByName && !isOnOneMachine) {
+    throw new AdminError(
+      "aikv-cluster serve places its nodes itself. Use resize or remove-machine, or start serve on a new machine.",
+    );
+  }
+  const isOwn = !isByName && Object.hasOwn(COMMANDS, command) &&
+    !(command === "rotate-secret" && isOnOneMachine);
+  // A lost node may be just what a change waits for.
+  if (!isOwn && (command === "replace" || !folder.isLocked())) return false;
+  folder.requireRunning();
+  if (isOnOneMachine && (isOwn || isByName)) folder.requireOwn();
+  if (!folder.facts.hasJoined) {
+    throw new AdminError("This machine has not joined a cluster yet.");
+  }
+  await using plans = new PlanStore(access, folder);
+  const [plan, outcome] = isOwn
+    ? await COMMANDS[command]({ parts, local, plans, options })
+    : [folder.facts.plan];
+  const say = (line: string): void => parts.screen.line(line);
+  await followPlan({ ...access, say, waitMs }, folder, plans, plan);
+  if (outcome !== undefined) say(outcome);
+  return isOwn;
+}
