@@ -29,6 +29,9 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
   "first-tier-size": ["0", "1"],
   "notify-keyspace-events": ["", "AKE"],
   "timeout": ["0", "600"],
+  // The first has to stay below the second.
+  "array-sparse-kmin": ["2", "5"],
+  "array-sparse-kmax": ["10", "20"],
   "cluster-busy-timeout": ["-1", "5000"],
   "availability-zone": ["east", "west"],
 };
