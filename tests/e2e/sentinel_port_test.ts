@@ -89,7 +89,9 @@ async function layoutsAt(port: number) {
   const layouts = [];
   for (const words of [["MASTERS"], ["REPLICAS", NAME], ["SENTINELS", NAME]]) {
     const [entry] = await client.call("SENTINEL", ...words);
-    layouts.push(entry?.map((word, at) => at % 2 ? /^\d+$/.test(word) : word));
+    layouts.push(
+      entry?.map((word, at) => at % 2 ? /^-?\d+$/.test(word) : word),
+    );
   }
   return layouts;
 }

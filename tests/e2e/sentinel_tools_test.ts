@@ -42,10 +42,9 @@ Deno.test("aikv-cluster, aikv-backup and aikv-follow take both shards behind Sen
   assert.equal(moved.code, 0, moved.text);
   assert.deepEqual(await fresh.call("MGET", ...KEYS), KEYS);
 
-  // Into one server it takes both shards or refuses, but never takes one.
   await using single = await startServer();
   using client = await single.connect();
   const joined = await follow(to, single, "--switch");
-  assert.equal(await client.call("DBSIZE"), joined.code === 0 ? 2 : 0);
-  if (joined.code !== 0) assert.match(joined.text, /cluster/);
+  assert.equal(joined.code, 0, joined.text);
+  assert.deepEqual(await client.call("MGET", ...KEYS), KEYS);
 });

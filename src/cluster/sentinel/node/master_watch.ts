@@ -68,7 +68,8 @@ export class MasterWatch {
     const { view, health, links, server } = this.#node;
     const { master } = shard;
     if (master.id === view.me) return this.#node.shard.holdsLease;
-    const isReplica = shard === view.myShard && !server.state.isLoading;
+    // A replica that is joining or loading has no stream yet, though the master serves.
+    const isReplica = shard.inSync.includes(view.me) && !server.state.isLoading;
     const link = server.get(Replication).master?.state;
     const isInTouch = isReplica
       ? link === "connected" || link === "sync"

@@ -167,6 +167,20 @@ Deno.test("a node that has not joined sends clients to the next sentinel", () =>
     await assertAllFind([node], master);
   }));
 
+Deno.test("a replica that has no stream yet names the master without a wait", () =>
+  withShard(0, async (world, master) => {
+    const settings =
+      `${SETTINGS}\ncluster-sentinel-port ${PORT}\nmasterauth wrong`;
+    const node = await startNode(world, "new", settings);
+    await node.call("CLUSTER", "MEET", master.host, 6379);
+    await node.call("CLUSTER", "REPLICATE", await nodeIdOf(master));
+    await world.run(500);
+    assert.equal(await node.info("master_link_status"), "down");
+    const startMs = world.time.nowMs;
+    await assertAllFind([node], master);
+    assert(world.time.nowMs - startMs < 1000, "simulated time has passed");
+  }));
+
 Deno.test("clients follow slot 0 to another shard, while its old shard leaves", () =>
   withShards(async (world, old, [master, replica]) => {
     const subscribers = [];
