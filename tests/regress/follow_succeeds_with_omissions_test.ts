@@ -160,7 +160,7 @@ for (const isCluster of [false, true]) {
     isCluster,
     async ({ world, from, to, start, follow }) => {
       await from.call("CONFIG", "SET", "timeout", "500");
-      assert.match(await follow(EXIT.done, "--check"), /copied:\n  - timeout/);
+      assert.match(await follow(EXIT.done, "--check"), /copied:\s+- timeout/);
       assert.deepEqual(await to.call("CONFIG", "GET", "timeout"), [
         "timeout",
         "0",

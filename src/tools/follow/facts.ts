@@ -92,8 +92,8 @@ function categoriesOf(command: RespReply): [string, string[]][] {
 }
 
 /** Whether a node passes changes of users and settings on to its cluster's catalog, which also keeps them. */
-export function hasCatalog({ settings }: ServerFacts): boolean {
-  return settings.get("cluster-enabled") === "yes" &&
+export function hasCatalog({ info, settings }: ServerFacts): boolean {
+  return info.number("cluster_enabled") === 1 &&
     settings.get("cluster-forward") === "yes";
 }
 
