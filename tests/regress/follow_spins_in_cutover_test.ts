@@ -12,7 +12,7 @@ Deno.test("a cutover postpones the key of an unreachable node once per round", a
   let postponed = 0;
   const copier = new Copier({
     doubts,
-    times: { monotonicMs: () => 0 },
+    clock: { monotonicMs: () => 0 },
     reader: () => ({}),
     writes: {
       settle() {},

@@ -1,10 +1,11 @@
 /** Waits until a server's files have its data, as far as its configuration keeps any. */
 
-import { type Info, type Server, ServerError } from "./server.ts";
+import { ifRefused, type Info, type Server, ServerError } from "./server.ts";
 
 const POLL_MS = 50;
 /** A server that neither has a base nor writes one is waited for this long. */
 const IDLE_MS_MAX = 30_000;
+const UNAVAILABLE = /NOPERM|unknown command/;
 
 /** Sleeps, and may throw to give up. */
 export type Pause = (durationMs: number) => Promise<void>;
@@ -26,7 +27,7 @@ export function isOnlyInMemory({ info }: { readonly info: Info }): boolean {
 
 /** Whether an error says that the user or the server does not have a command. */
 export function isUnavailable(errorText: string): boolean {
-  return /NOPERM|unknown command/.test(errorText);
+  return UNAVAILABLE.test(errorText);
 }
 
 /** On a server that does not report its disk state, any rewrite may be the first. */
@@ -60,14 +61,11 @@ async function saveSnapshot(server: Server, pause: Pause): Promise<boolean> {
     }
   };
   await untilIdle();
-  try {
-    await server.callIdempotent("BGSAVE");
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-    if (isUnavailable(error.message)) return false;
+  const reply = await server.callIdempotent("BGSAVE")
     // A snapshot that has begun just now serves as well.
-    if (!/already in progress/.test(error.message)) throw error;
-  }
+    .catch(ifRefused("OK", /already in progress/))
+    .catch(ifRefused(undefined, UNAVAILABLE));
+  if (reply === undefined) return false;
   if ((await untilIdle()).get("rdb_last_bgsave_status") === "ok") return true;
   throw diskError(server);
 }

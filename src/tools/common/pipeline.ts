@@ -4,7 +4,7 @@
  * sent them can tell what may have been lost.
  */
 
-import { type Text, toText } from "../../base/byte_string.ts";
+import { fromBytes, type Text, toText } from "../../base/byte_string.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import { Queue } from "../../base/queue.ts";
 import {
@@ -13,6 +13,7 @@ import {
   writeFrame,
 } from "../../base/resp/encoder.ts";
 import {
+  bulkOf,
   elementsOf,
   isError,
   lineOf,
@@ -148,6 +149,13 @@ export class Pipeline {
     this.send({ bytes, repliesLeft: 1, onReply: take, onLost: take });
   }
 
+  /** A copy of the reply to one command; undefined if the connection is lost. */
+  ask(command: readonly Part[]): Promise<Uint8Array | undefined> {
+    return new Promise((resolve) =>
+      this.call([command], (reply) => resolve(reply?.slice()))
+    );
+  }
+
   async #sendAll(): Promise<void> {
     while (!this.#isClosed) {
       const segment = this.#segments[0];
@@ -257,4 +265,15 @@ export function errorWithin(reply: Uint8Array): Text | undefined {
   const elements = elementsOf(reply);
   if (elements === undefined) return "the transaction was not run";
   return errorIn(elements.find(isError));
+}
+
+/** The cursor and the names in a reply to SCAN. */
+export function scanPageOf(
+  reply: Uint8Array,
+): [cursor: string, names: Uint8Array[]] {
+  const [cursor, names] = elementsOf(reply)!;
+  return [
+    fromBytes(bulkOf(cursor)!),
+    elementsOf(names)!.map((name) => bulkOf(name)!),
+  ];
 }

@@ -86,17 +86,32 @@ export async function retryDropped<Result>(
   }
 }
 
-/** For `catch`: makes a value of a server's error reply, and throws any other error. */
-export function ifRefused<Value>(value: Value): (error: unknown) => Value {
+/** For `catch`: returns the error of a server as a result, and throws any other error. */
+export function asServerError(error: unknown): ServerError {
+  if (error instanceof ServerError) return error;
+  throw error;
+}
+
+/** For `catch`: returns the message of a server's error reply, and throws any other error. */
+export function refusalText(error: unknown): string {
+  if (asServerError(error).isAbsence) throw error;
+  return asServerError(error).message;
+}
+
+/** For `catch`: makes a value of a server's error reply that matches, and throws any other error. */
+export function ifRefused<Value>(
+  value: Value,
+  pattern = /^/,
+): (error: unknown) => Value {
   return (error) => {
-    if (error instanceof ServerError && !error.isAbsence) return value;
+    if (pattern.test(refusalText(error))) return value;
     throw error;
   };
 }
 
 /** For `catch`: ignores a server that refuses or cannot be reached, and throws any other error. */
 export function ignoreServerError(error: unknown): void {
-  if (!(error instanceof ServerError)) throw error;
+  asServerError(error);
 }
 
 /**

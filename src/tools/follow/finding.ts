@@ -1,11 +1,13 @@
-/** Results of the checks before a move. */
+/** The results of the checks before a move, and whether they let it continue. */
 
 import type { ByteString } from "../../base/byte_string.ts";
+import type { Screen } from "../common/screen.ts";
 import { savingCommands, type ServerFacts } from "./facts.ts";
-import type { Risk } from "./options.ts";
+import type { MovingOptions, Risk } from "./options.ts";
+import { EXIT } from "./parts.ts";
 
 /** Kinds of results, the gravest first. */
-export const KINDS = [
+const KINDS = [
   "stop",
   "risk",
   "loss",
@@ -90,4 +92,63 @@ export function gravestFirst(found: Found): Found {
   return found.toSorted((a, b) =>
     KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind)
   );
+}
+
+const HEADINGS: Readonly<Record<Finding["kind"], string>> = {
+  stop: "Errors:",
+  risk: "Warnings (use --waive to ignore one, or --force to ignore all):",
+  loss: "Data that the new server will convert or drop:",
+  differs: "Users and settings that differ, and are not copied:",
+  copy: "Users and settings that will be copied:",
+  note: "Notes:",
+};
+
+function lineOf({ text, risk }: Finding, options: MovingOptions): string {
+  if (risk === undefined) return `  - ${text}`;
+  const hint = options.waived.has(risk) ? "waived" : `--waive ${risk}`;
+  return `  - ${text} (${hint})`;
+}
+
+/** The findings that are not waived. */
+export function obstacles(findings: Found, options: MovingOptions): Found {
+  return findings.filter(({ kind, risk }) =>
+    kind === "stop" || risk !== undefined && !options.waived.has(risk)
+  );
+}
+
+/** The reason why findings prevent a cutover, if they do. */
+export function cutoverProblem(
+  findings: Found,
+  options: MovingOptions,
+): string | undefined {
+  const lines = obstacles(findings, options).map((one) => lineOf(one, options));
+  return lines.length === 0
+    ? undefined
+    : ["Resolve or waive these before the cutover:", ...lines].join("\n");
+}
+
+/** Prints the findings. Returns an exit code if the program ends here. */
+export function printFindings(
+  screen: Screen,
+  findings: Found,
+  options: MovingOptions,
+): number | undefined {
+  for (const kind of KINDS) {
+    const group = findings.filter((finding) => finding.kind === kind);
+    if (group.length > 0) screen.line(HEADINGS[kind]);
+    for (const finding of group) screen.line(lineOf(finding, options));
+  }
+  const open = obstacles(findings, options);
+  if (open.some(({ canWait }) => options.isSwitching || !canWait)) {
+    screen.line("Nothing was changed.");
+    return EXIT.checkFailed;
+  }
+  if (!options.onlyChecks) return undefined;
+  const verdict = open.length > 0
+    ? "Replication can start, but the cutover needs the users and settings marked above."
+    : findings.some(({ risk }) => risk !== undefined)
+    ? "The checks passed, except for the waived ones."
+    : "All checks passed.";
+  screen.line(`${verdict} Nothing was changed.`);
+  return EXIT.done;
 }

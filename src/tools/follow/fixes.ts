@@ -2,15 +2,21 @@
 
 import { toText } from "../../base/byte_string.ts";
 import { addressText, type Endpoint } from "../common/address.ts";
-import { Server, ServerError } from "../common/server.ts";
+import { asServerError, Server, ServerError } from "../common/server.ts";
 import {
   factsOf,
   hasCatalog,
   savingCommands,
   type ServerFacts,
 } from "./facts.ts";
-import { atCutover, type Finding, type Fix, type Found } from "./finding.ts";
-import { cutoverProblem, obstacles } from "./findings.ts";
+import {
+  atCutover,
+  cutoverProblem,
+  type Finding,
+  type Fix,
+  type Found,
+  obstacles,
+} from "./finding.ts";
 import type { Move } from "./parts.ts";
 import { checkUsers } from "./permissions.ts";
 import { checkSettings } from "./settings.ts";
@@ -94,11 +100,6 @@ async function applyFixes(
   }
   if (copied.size > 0) screen.line(`Copied: ${[...copied].join(", ")}`);
   return remaining;
-}
-
-function asServerError(error: unknown): ServerError {
-  if (error instanceof ServerError) return error;
-  throw error;
 }
 
 async function runFix(

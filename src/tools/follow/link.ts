@@ -8,7 +8,12 @@ import {
   type Endpoint,
   isLoopback,
 } from "../common/address.ts";
-import { type Info, type Server, ServerError } from "../common/server.ts";
+import {
+  ignoreServerError,
+  type Info,
+  type Server,
+  ServerError,
+} from "../common/server.ts";
 import type { MovingOptions } from "./options.ts";
 
 /** Settings by their names. */
@@ -41,12 +46,9 @@ export async function restoreLink(
   server: Server,
   before: Settings,
 ): Promise<void> {
-  try {
-    for (const [name, value] of before) {
-      await server.callIdempotent("CONFIG", "SET", name, value);
-    }
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
+  for (const [name, value] of before) {
+    await server.callIdempotent("CONFIG", "SET", name, value)
+      .catch(ignoreServerError);
   }
 }
 

@@ -17,7 +17,7 @@ import { check, checkCutover, isFollowing } from "./checks.ts";
 import { moveCluster } from "./cluster/mod.ts";
 import { datatypeNotes } from "./datatypes.ts";
 import { factsOfBoth } from "./facts.ts";
-import { cutoverProblem, printFindings } from "./findings.ts";
+import { cutoverProblem, printFindings } from "./finding.ts";
 import { copyAll, copySettings, sideOfServer } from "./fixes.ts";
 import { compareIndexes, needsSkipOption, SKIP_OPTION } from "./indexes.ts";
 import {

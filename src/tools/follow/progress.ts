@@ -2,6 +2,7 @@
 
 import type { Info } from "../common/server.ts";
 import { count, duration, megabytes } from "../common/words.ts";
+import { lagText, replicatingText, Samples } from "./samples.ts";
 
 /**
  * ```
@@ -33,12 +34,6 @@ export interface SyncStatus {
   readonly advice: string | undefined;
 }
 
-const IN_SYNC_LAG_MS_MAX = 1000;
-const IN_SYNC_SAMPLES = 3;
-/** A rate is that of this long, so that it does not jump about. */
-const RATE_MS = 5000;
-/** Lags are told up to this many samples back. */
-const SAMPLES_MAX = 2000;
 const CONNECTING_MS_MAX = 10_000;
 /** Snapshots that may come to nothing before there is advice, and before it is hopeless. */
 const RESTARTS_ADVISED = 2;
@@ -56,8 +51,7 @@ interface Sample {
 
 /** Derives the phase, the lag and the rate of a replica's sync from samples of INFO. */
 export class Progress {
-  #samples: Sample[] = [];
-  #samplesInSync = 0;
+  readonly #samples = new Samples<Sample>();
   /** Snapshots that the old server had sent to replicas when this began. */
   #firstSnapshots: number | undefined = undefined;
   #advised = new Set<string>();
@@ -72,28 +66,20 @@ export class Progress {
     const restarts = phase === "following"
       ? 0
       : snapshots - this.#firstSnapshots;
-    this.#samples.push({ nowMs, phase, offset, doneBytes });
-    if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
+    this.#samples.add({ nowMs, phase, offset, doneBytes });
     const lagBytes = phase === "following"
       ? Math.max(0, offset - doneBytes)
       : Infinity;
-    const lagMs = lagBytes === 0 ? 0 : this.#lagMs(nowMs, doneBytes);
-    const isClose = phase === "following" && lagMs < IN_SYNC_LAG_MS_MAX;
-    this.#samplesInSync = isClose ? this.#samplesInSync + 1 : 0;
+    const lagMs = lagBytes &&
+      this.#samples.ageMs((one) => one.offset <= doneBytes);
     return {
       phase,
       text: this.#text(phase, from, to, lagBytes, lagMs),
       lagBytes,
-      isInSync: this.#samplesInSync >= IN_SYNC_SAMPLES,
+      isInSync: this.#samples.noteLag(phase === "following" ? lagMs : Infinity),
       isHopeless: restarts > RESTARTS_MAX,
-      advice: this.#advice(phase, nowMs, restarts),
+      advice: this.#advice(phase, restarts),
     };
-  }
-
-  /** Age of the latest moment of which the new server has all. */
-  #lagMs(nowMs: number, doneBytes: number): number {
-    const had = this.#samples.findLast(({ offset }) => offset <= doneBytes);
-    return nowMs - (had ?? this.#samples[0]).nowMs;
   }
 
   #text(
@@ -119,12 +105,8 @@ export class Progress {
             to.number("loading_total_bytes"),
           )
         }, ${count(to.keys, "key")}`;
-      case "following": {
-        const rate = `${megabytes(this.#rate())}/s`;
-        return `Replicating: ${count(to.keys, "key")}, ${
-          count(lagBytes, "byte")
-        } (${(lagMs / 1000).toFixed(1)} s) behind, ${rate}`;
-      }
+      case "following":
+        return replicatingText(to.keys, lagText(lagBytes, lagMs), this.#rate());
     }
   }
 
@@ -167,29 +149,16 @@ export class Progress {
 
   /** Bytes a second, in this phase and lately. */
   #rate(): number {
-    const last = this.#samples.at(-1)!;
-    let first = last;
-    for (const sample of this.#samples.toReversed()) {
-      const isOther = sample.phase !== last.phase ||
-        sample.doneBytes > first.doneBytes;
-      if (isOther || last.nowMs - sample.nowMs > RATE_MS) break;
-      first = sample;
-    }
-    const durationMs = last.nowMs - first.nowMs;
-    return durationMs === 0
-      ? 0
-      : 1000 * (last.doneBytes - first.doneBytes) / durationMs;
+    const { phase } = this.#samples.last;
+    return this.#samples.rate((one) =>
+      one.phase === phase ? one.doneBytes : undefined
+    );
   }
 
-  #advice(
-    phase: Phase,
-    nowMs: number,
-    restarts: number,
-  ): string | undefined {
-    const since = this.#samples.findLast((sample) => sample.phase !== phase) ??
-      this.#samples[0];
+  #advice(phase: Phase, restarts: number): string | undefined {
+    const phaseMs = this.#samples.ageMs((sample) => sample.phase !== phase);
     let advice: string | undefined = undefined;
-    if (phase === "connecting" && nowMs - since.nowMs > CONNECTING_MS_MAX) {
+    if (phase === "connecting" && phaseMs > CONNECTING_MS_MAX) {
       advice =
         "The new server cannot connect to the old one; see its log for the reason. Common causes are " +
         "an address that works only on this machine, a firewall, protected mode, a wrong password and TLS settings.";

@@ -22,6 +22,7 @@ import type { Address } from "../common/address.ts";
 import { awaitDisk } from "../common/disk.ts";
 import {
   byteStringOf,
+  ignoreServerError,
   Info,
   type Server,
   ServerError,
@@ -100,7 +101,9 @@ export async function switchOver(
         "Keep clients away from the new server when it comes back: it may also have become a master.",
     );
   }
-  await release(from);
+  // If this fails, the pause ends by itself.
+  await closeClients(from).then(() => from.callIdempotent("CLIENT", "UNPAUSE"))
+    .catch(ignoreServerError);
   return clock.monotonicMs() - startMs;
 }
 
@@ -117,7 +120,7 @@ export function checkInterrupt({ isInterrupted }: Cutover<unknown>): void {
 }
 
 /** Throws an error again, that of a server as a {@linkcode SwitchError}. */
-export function throwSwitchError(error: unknown): never {
+function throwSwitchError(error: unknown): never {
   throw error instanceof ServerError ? new SwitchError(error.message) : error;
 }
 
@@ -164,12 +167,10 @@ async function demote(
 async function promote({ to, clock, sleep }: Cutover): Promise<boolean> {
   const deadlineMs = clock.monotonicMs() + PROMOTION_MS_MAX;
   do {
-    try {
-      await to.call("REPLICAOF", "NO", "ONE");
-      return true;
-    } catch (error) {
-      if (!(error instanceof ServerError)) throw error;
-    }
+    const reply = await to.call("REPLICAOF", "NO", "ONE").catch(
+      ignoreServerError,
+    );
+    if (reply !== undefined) return true;
     await sleep(POLL_MS);
   } while (clock.monotonicMs() < deadlineMs);
   return false;
@@ -197,13 +198,7 @@ async function restore({ from }: Cutover): Promise<void> {
  * Sentinel does, closes the others as well: they would read old data, or be told
  * READONLY.
  */
-async function release(from: Server): Promise<void> {
-  try {
-    await from.callIdempotent("CLIENT", "KILL", "TYPE", "normal");
-    await from.callIdempotent("CLIENT", "KILL", "TYPE", "pubsub");
-    await from.callIdempotent("CLIENT", "UNPAUSE");
-  } catch (error) {
-    // The pause ends by itself, and the switch has been made.
-    if (!(error instanceof ServerError)) throw error;
-  }
+export async function closeClients(server: Server): Promise<void> {
+  await server.callIdempotent("CLIENT", "KILL", "TYPE", "normal");
+  await server.callIdempotent("CLIENT", "KILL", "TYPE", "pubsub");
 }

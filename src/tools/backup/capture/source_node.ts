@@ -7,6 +7,7 @@ import {
   byteStringOf,
   byteStringsOf,
   type Connect,
+  ifRefused,
   Server,
   ServerError,
 } from "../../common/server.ts";
@@ -86,12 +87,7 @@ function definitionsIn(reply: RespReply): Definitions {
 }
 
 /** For `catch`: undefined if the server lacks a subcommand. */
-function ifUnknown(error: unknown): undefined {
-  if (
-    error instanceof ServerError && /unknown subcommand/i.test(error.message)
-  ) return undefined;
-  throw error;
-}
+const ifUnknown = ifRefused(undefined, /unknown subcommand/i);
 
 /** One connection to a node, for one call at a time. Methods reject with `ServerError`. */
 export class SourceNode extends Server {

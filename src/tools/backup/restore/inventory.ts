@@ -1,14 +1,9 @@
 /** Scans a private server for what only a running server knows of its keys. */
 
-import { fromBytes, toBytes, toText } from "../../../base/byte_string.ts";
+import { toBytes, toText } from "../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../base/key_slot.ts";
-import {
-  bulkOf,
-  elementsOf,
-  isError,
-  lineOf,
-} from "../../../base/resp/replies.ts";
-import { Pipeline } from "../../common/pipeline.ts";
+import { isError, lineOf } from "../../../base/resp/replies.ts";
+import { Pipeline, scanPageOf } from "../../common/pipeline.ts";
 import type { Info } from "../../common/server.ts";
 import type { Command } from "../../common/cluster/target_limits.ts";
 import { SERIES_TYPE, seriesLinksOf } from "../../follow/mod.ts";
@@ -190,11 +185,7 @@ export async function takeInventory(
         await callAll(
           pipeline,
           [["SCAN", cursor, "COUNT", SCAN_COUNT]],
-          (page) => {
-            const [next, list] = elementsOf(page.slice())!;
-            cursor = fromBytes(bulkOf(next)!);
-            names = elementsOf(list)!.map((name) => bulkOf(name)!);
-          },
+          (page) => [cursor, names] = scanPageOf(page.slice()),
         );
         await addKeys(inventory, pipeline, db, names);
         scannedKeys += names.length;

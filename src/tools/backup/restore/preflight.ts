@@ -2,7 +2,7 @@
 
 import { toText } from "../../../base/byte_string.ts";
 import { keySlot } from "../../../base/key_slot.ts";
-import { type Server, ServerError } from "../../common/server.ts";
+import { refusalText, type Server } from "../../common/server.ts";
 import type { ClusterNode } from "../../common/cluster/cluster_map.ts";
 import {
   conflictsOf,
@@ -175,10 +175,9 @@ class Preflight {
     const { dropsDefinitions, isReplacing } = this.#target;
     const wanted = this.#staged.flatMap((part) => part.definitions);
     if (wanted.length === 0 && !dropsDefinitions) return [];
-    const present = await definitionsOf(server).catch((error) => {
-      if (!(error instanceof ServerError) || error.isAbsence) throw error;
-      return void this.problems.push(error.message);
-    });
+    const present = await definitionsOf(server).catch((error) =>
+      void this.problems.push(refusalText(error))
+    );
     // The keys are worth having even if the target has no search.
     if (present === undefined) return [];
     for (const conflict of isReplacing ? [] : conflictsOf(present, wanted)) {

@@ -81,10 +81,8 @@ export class TargetLink {
   }
 
   /** The error that a command gets, if any. It does not end the restore, unless the link is lost. */
-  errorOf(command: Command): Promise<string | undefined> {
-    return new Promise((resolve) =>
-      this.#pipeline.call([command], (reply) => resolve(errorIn(reply)))
-    );
+  async errorOf(command: Command): Promise<string | undefined> {
+    return errorIn(await this.#pipeline.ask(command));
   }
 
   /** Whether a key exists. */

@@ -1,7 +1,7 @@
 /** `restore --users`: gives every node of the target the ACL users of the backup. */
 
 import type { ByteString } from "../../../base/byte_string.ts";
-import { type Server, ServerError } from "../../common/server.ts";
+import { refusalText, type Server, ServerError } from "../../common/server.ts";
 import { count, quoted } from "../../common/words.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import type { Archive } from "../archive/archive.ts";
@@ -52,16 +52,14 @@ export async function checkUsers(
 ): Promise<void> {
   await cluster.tellMasters(async (server) => {
     for (const user of users) {
-      await server.call("ACL", "SETUSER", ...user, INVALID_RULE).catch(
-        (error) => {
-          if (!(error instanceof ServerError) || error.isAbsence) throw error;
-          if (error.message.includes(`modifier '${INVALID_RULE}'`)) return;
-          throw new Refusal(
-            `The user ${
-              quoted(user[0])
-            } cannot be restored. ${error.message}\nNothing was changed.`,
-          );
-        },
+      const text = await server.call("ACL", "SETUSER", ...user, INVALID_RULE)
+        .then(() => undefined, refusalText);
+      if (text === undefined || text.includes(`modifier '${INVALID_RULE}'`)) {
+        continue;
+      }
+      const name = quoted(user[0]);
+      throw new Refusal(
+        `The user ${name} cannot be restored. ${text}\nNothing was changed.`,
       );
     }
   });

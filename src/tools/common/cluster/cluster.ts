@@ -3,14 +3,18 @@
 import { within } from "../../../base/sleep.ts";
 import { addressText, type Endpoint } from "../address.ts";
 import {
+  asServerError,
   byteStringOf,
   type Connect,
+  ifRefused,
+  ignoreServerError,
+  Info,
   NO_CLUSTER,
+  recordsOf,
   Server,
   ServerError,
 } from "../server.ts";
 import { ClusterMap, type ClusterNode } from "./cluster_map.ts";
-import { isMigrating } from "./migrations.ts";
 
 /** Nodes that take longer to answer are left out for now. */
 const PATIENCE_MS = 1000;
@@ -34,16 +38,14 @@ const OPEN_MAX = 3;
 
 /** Id of a server that is no node of a cluster. */
 const SINGLE = "single";
+/** The last states of a slot migration of Valkey. */
+const ENDED = ["success", "failed", "cancelled"];
 
 /** `CLUSTER NODES` of a server; one that is in no cluster appears as having all slots. */
 async function nodesOf(server: Server): Promise<string> {
-  try {
-    return byteStringOf(await server.call("CLUSTER", "NODES"));
-  } catch (error) {
-    const isSingle = error instanceof ServerError &&
-      NO_CLUSTER.test(error.message);
-    if (!isSingle) throw error;
-  }
+  const reply = await server.call("CLUSTER", "NODES")
+    .catch(ifRefused(undefined, NO_CLUSTER));
+  if (reply !== undefined) return byteStringOf(reply);
   const info = await server.info();
   if (info.number("cluster_enabled") === 1) {
     throw new ServerError(
@@ -57,6 +59,15 @@ async function nodesOf(server: Server): Promise<string> {
   }
   const { port } = server.endpoint;
   return `${SINGLE} :${port}@0 myself,master - 0 0 0 connected 0-16383`;
+}
+
+/** Whether a node exports or imports slots in an atomic migration, which `CLUSTER NODES` does not show. */
+async function isMigrating(server: Server): Promise<boolean> {
+  const info = new Info(byteStringOf(await server.call("CLUSTER", "INFO")));
+  const tasks = info.get("cluster_slot_migration_active_tasks");
+  if (tasks !== "") return Number(tasks) > 0;
+  const jobs = await server.call("CLUSTER", "GETSLOTMIGRATIONS");
+  return recordsOf(jobs).some(({ state }) => !ENDED.includes(state));
 }
 
 /** A client of all nodes of a cluster. All nodes have the same log-in. */
@@ -116,7 +127,8 @@ export class Cluster {
     const answers = await this.ask(this.nodes, async (server, node) => ({
       // In this order a migration that ends in between shows in the map.
       isMigrating: node.isMaster && node.id !== SINGLE &&
-        await isMigrating(server),
+        // A server that has neither command has no such migrations.
+        await isMigrating(server).catch(ifRefused(false)),
       text: await nodesOf(server),
     }));
     if (answers.size === 0) {
@@ -141,16 +153,11 @@ export class Cluster {
       const member = this.#memberOf(this.endpointOf(node));
       if (member.open === OPEN_MAX) return;
       member.open++;
-      return member.last = member.last.then(async () => {
-        try {
-          const { server } = member;
-          answers.set(node, await server.retry(() => question(server, node)));
-        } catch (error) {
-          if (!(error instanceof ServerError)) throw error;
-        } finally {
-          member.open--;
-        }
-      });
+      const { server } = member;
+      return member.last = member.last
+        .then(() => server.retry(() => question(server, node)))
+        .then((answer) => void answers.set(node, answer), ignoreServerError)
+        .finally(() => member.open--);
     });
     await within(Promise.all(asked), this.#patienceMs, undefined);
     // Those that come later are nobody's.
@@ -221,8 +228,9 @@ export class NodeGroup {
           try {
             return [node, await order(server, node)] as const;
           } catch (error) {
-            const isAbsent = error instanceof ServerError && error.isAbsence;
-            if (!isAbsent || tries === TRIES_MAX) throw error;
+            if (!asServerError(error).isAbsence || tries === TRIES_MAX) {
+              throw error;
+            }
           }
         }
       }),

@@ -2,7 +2,12 @@
 
 import { type ByteString, toText } from "../../../base/byte_string.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
-import { byteStringsOf, type Server, ServerError } from "../server.ts";
+import {
+  byteStringsOf,
+  ifRefused,
+  refusalText,
+  type Server,
+} from "../server.ts";
 
 /** A command. */
 export type Definition = readonly ByteString[];
@@ -11,15 +16,9 @@ export type Definition = readonly ByteString[];
 export async function definitionsOf(
   server: Server,
 ): Promise<Definition[] | undefined> {
-  try {
-    const reply = await server.call("FT._DUMP");
-    return (reply as RespReply[][]).map(byteStringsOf);
-  } catch (error) {
-    if (error instanceof ServerError && /unknown command/.test(error.message)) {
-      return undefined;
-    }
-    throw error;
-  }
+  const reply = await server.call("FT._DUMP")
+    .catch(ifRefused(undefined, /unknown command/));
+  return (reply as RespReply[][] | undefined)?.map(byteStringsOf);
 }
 
 /**
@@ -32,15 +31,9 @@ export async function define(
 ): Promise<string[]> {
   const problems: string[] = [];
   for (const command of commands) {
-    try {
-      await server.call(...command);
-    } catch (error) {
-      if (!(error instanceof ServerError) || error.isAbsence) throw error;
-      if (/already exists/.test(error.message)) continue;
-      problems.push(
-        `${command[0]} ${toText(command[1])} failed: ${error.message}`,
-      );
-    }
+    const text = await server.call(...command).then(() => "", refusalText);
+    if (text === "" || /already exists/.test(text)) continue;
+    problems.push(`${command[0]} ${toText(command[1])} failed: ${text}`);
   }
   return problems;
 }

@@ -7,8 +7,8 @@ import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
   byteStringOf,
   byteStringsOf,
+  ifRefused,
   type Server,
-  ServerError,
 } from "../../common/server.ts";
 import { briefFactsOf } from "./facts.ts";
 
@@ -51,11 +51,8 @@ export async function copyBlessings(from: Cluster, to: Cluster): Promise<void> {
       await server.call("SELECT", String(db));
       for (const name of names) {
         if (to.map.owners[keySlot(toBytes(name))]?.id !== id) continue;
-        await server.call("BLESS", "SET", name, "NO-EVICT").catch((error) => {
-          const hasExpired = error instanceof ServerError &&
-            error.message.endsWith("no such key");
-          if (!hasExpired) throw error;
-        });
+        await server.call("BLESS", "SET", name, "NO-EVICT")
+          .catch(ifRefused(null, /no such key$/));
       }
     });
   }

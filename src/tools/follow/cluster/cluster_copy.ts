@@ -4,14 +4,13 @@
  */
 
 import { lowerCase } from "../../../base/byte_string.ts";
-import type { Clock } from "../../../base/interfaces.ts";
 import type { RespReply } from "../../../base/resp/client.ts";
 import { sleep } from "../../../base/sleep.ts";
 import {
   byteStringOf,
   ignoreServerError,
+  refusalText,
   type Server,
-  ServerError,
 } from "../../common/server.ts";
 import type { Cluster } from "../../common/cluster/cluster.ts";
 import {
@@ -36,8 +35,6 @@ const PERIOD_MS_MIN = 100;
 
 /** The clusters to copy between, and the state in which the copy begins. */
 export interface CopyOptions extends CopySettings {
-  readonly clock: Clock;
-
   readonly from: Cluster;
   readonly to: Cluster;
 
@@ -88,12 +85,7 @@ export class ClusterCopy {
     this.shards = new Shards(from, {
       ...options,
       kinds,
-      times: {
-        monotonicMs: () => clock.monotonicMs(),
-        targetMs: () => clock.nowMs(),
-      },
       target: this.target,
-
       isTargetSingle: to.isSingle,
       emptyTarget: from.isSingle ? () => emptied(to) : undefined,
       databases: new Set(
@@ -217,8 +209,9 @@ export class ClusterCopy {
         await copyBlessings(from, to);
         return undefined;
       } catch (error) {
-        if (!(error instanceof ServerError) || error.isAbsence) throw error;
-        return `Functions or BLESS flags were not copied: ${error.message}`;
+        return `Functions or BLESS flags were not copied: ${
+          refusalText(error)
+        }`;
       }
     });
   }

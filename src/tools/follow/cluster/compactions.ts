@@ -5,8 +5,8 @@ import type { Stream } from "../../../base/interfaces.ts";
 import { keySlot } from "../../../base/key_slot.ts";
 import { RespConnectionError } from "../../../base/resp/client.ts";
 import type { Part } from "../../../base/resp/encoder.ts";
-import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import { addressText, type Endpoint } from "../../common/address.ts";
+import { scanPageOf } from "../../common/pipeline.ts";
 import {
   absenceOf,
   type Info,
@@ -99,15 +99,14 @@ async function* seriesOf(
       ["SCAN", cursor, "TYPE", SERIES_TYPE, "COUNT", SCAN_COUNT],
     ]);
     if (scan === undefined) break;
-    const [next, keys] = elementsOf(scan.results[0])!;
-    const names = elementsOf(keys)!.map((key) => bulkOf(key)!);
+    const [next, names] = scanPageOf(scan.results[0]);
     const infos = names.length === 0
       ? []
       : (await read(names.map((name) => ["TS.INFO", name])))?.results;
     failures = infos === undefined ? failures + 1 : 0;
     if (infos === undefined) continue;
     for (const [at, name] of names.entries()) yield [name, infos[at]];
-    cursor = fromBytes(bulkOf(next)!);
+    cursor = next;
     if (cursor === "0") return;
   }
   if (reader.isClosed) throw new RespConnectionError(problem);

@@ -5,12 +5,17 @@
  * @module
  */
 
-import { ignoreServerError, Server, ServerError } from "../../common/server.ts";
+import {
+  asServerError,
+  ignoreServerError,
+  Server,
+  ServerError,
+} from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import { checkDataKinds, highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
 import { hasCatalog } from "../facts.ts";
-import { cutoverProblem, printFindings } from "../findings.ts";
+import { cutoverProblem, printFindings } from "../finding.ts";
 import { copyAll, copySettings, type NewSide, sideOfServer } from "../fixes.ts";
 import { needsModuleFormat, useModuleFormat } from "../json_format.ts";
 import type { MovingOptions, Risk } from "../options.ts";
@@ -173,10 +178,7 @@ async function follow(
     return await Promise.race([failureOf(running), watch(move, copy, orders)]);
   } finally {
     copy.close();
-    await running.catch((error) => {
-      if (!(error instanceof ServerError)) throw error;
-      screen.line(error.message);
-    });
+    await running.catch((error) => screen.line(messageOf(error)));
     await copy.restoreTarget();
     if (copy.isSwitched) await finishSettings(move).catch(ignoreServerError);
   }
@@ -231,14 +233,14 @@ async function watch(
       screen.line(text);
       return await cutOver(move, copy, (line) => screen.line(line));
     }
-    const problem = await findIndexProblem(move) ??
+    const problem = await findIndexProblem(move).catch(messageOf) ??
       unwaived(move, copy.omissions);
     if (problem !== undefined) {
       screen.line(`${text} It is not safe to switch. ${problem}`);
       if (endsInSync) return EXIT.notSwitched;
       continue;
     }
-    const advice = await findCutoverProblem(move, false) ??
+    const advice = await findCutoverProblem(move, false).catch(messageOf) ??
       "It is safe to switch: leave this process running, and run the same command with --switch.";
     screen.line(`${text} ${advice}`);
     if (endsInSync) return EXIT.done;
@@ -255,36 +257,24 @@ async function findCutoverProblem(
   isCutover: boolean,
 ): Promise<string | undefined> {
   const { from, to, options } = move;
-  try {
-    const old = await clusterFactsOf(from);
-    const fresh = await clusterFactsOf(to);
-    const findings = checkClusterCutover(old, fresh, options);
-    const problem = cutoverProblem(findings, options);
-    if (problem !== undefined || !isCutover) return problem;
-    return await copyAll(move, old, sideOf(to, fresh));
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-    return error.message;
-  }
+  const [old, fresh] = [await clusterFactsOf(from), await clusterFactsOf(to)];
+  const problem = cutoverProblem(
+    checkClusterCutover(old, fresh, options),
+    options,
+  );
+  if (problem !== undefined || !isCutover) return problem;
+  return await copyAll(move, old, sideOf(to, fresh));
 }
 
 /** Any master knows the indexes of its whole cluster. Resolves to the reason not to switch. */
-async function findIndexProblem(
-  move: Move<Cluster>,
-): Promise<string | undefined> {
-  const firstMaster = (cluster: Cluster): Server =>
-    new Server(
-      cluster.endpointOf(cluster.map.masters[0]),
-      move.connect,
-    );
-  using from = firstMaster(move.from);
-  using to = firstMaster(move.to);
-  try {
-    return await compareIndexes({ ...move, from, to });
-  } catch (error) {
-    if (!(error instanceof ServerError)) throw error;
-    return error.message;
-  }
+function findIndexProblem(move: Move<Cluster>): Promise<string | undefined> {
+  return move.from.tellOne((from) =>
+    move.to.tellOne((to) => compareIndexes({ ...move, from, to }))
+  );
+}
+
+function messageOf(error: unknown): string {
+  return asServerError(error).message;
 }
 
 /** The reason not to switch, unless the operator has accepted all that is left out. */
@@ -361,8 +351,10 @@ async function cutOver(
       holdMs,
     );
   } catch (error) {
-    if (!(error instanceof SwitchError)) throw error;
-    tell(`Not switched. ${error.message}`);
+    const { message } = error instanceof SwitchError
+      ? error
+      : asServerError(error);
+    tell(`Not switched. ${message}`);
     return EXIT.notSwitched;
   }
   copy.isSwitched = true;

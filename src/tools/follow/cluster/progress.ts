@@ -1,6 +1,7 @@
 /** How far one cluster has come with being like another, for people, and whether it is. */
 
 import { count, duration, megabytes } from "../../common/words.ts";
+import { lagText, replicatingText, Samples } from "../samples.ts";
 
 /** Metrics of a shard of the source and its follower at one time. */
 export interface ShardMetrics {
@@ -38,17 +39,12 @@ interface Sample {
   readonly offsets: ReadonlyMap<string, number>;
 }
 
-const RATE_MS = 5000;
-const SAMPLES_MAX = 600;
-const IN_SYNC_LAG_MS_MAX = 1000;
-const IN_SYNC_SAMPLES = 3;
 /** More shards are not shown one by one, but for those that are behind. */
 const SHARDS_SHOWN_MAX = 8;
 
 /** Derives the lag and the rates of a cluster's migration from samples. */
 export class ClusterProgress {
-  #samples: Sample[] = [];
-  #samplesInSync = 0;
+  readonly #samples = new Samples<Sample>();
 
   /** Takes the metrics of all shards at a time; `isSettled`: no slots are on the move. */
   add(
@@ -58,7 +54,7 @@ export class ClusterProgress {
   ): ClusterSyncStatus {
     const sum = (value: (shard: ShardMetrics) => number) =>
       shards.reduce((total, shard) => total + value(shard), 0);
-    this.#samples.push({
+    this.#samples.add({
       nowMs,
       copiedBytes: sum(({ copiedBytes }) => copiedBytes),
       confirmedBytes: sum(({ confirmedOffset }) => confirmedOffset),
@@ -67,17 +63,17 @@ export class ClusterProgress {
         shards.map(({ name, streamOffset }) => [name, streamOffset]),
       ),
     });
-    if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
     const isCopying = shards.some(({ isCopied }) => !isCopied);
-    const lagsMs = shards.map((shard) => this.#lagMs(nowMs, shard));
-    const isClose = shards.length > 0 && isSettled && !isCopying &&
-      shards.every(({ problem }) => problem === undefined) &&
-      lagsMs.every((lagMs) => lagMs < IN_SYNC_LAG_MS_MAX);
-    this.#samplesInSync = isClose ? this.#samplesInSync + 1 : 0;
+    const lagsMs = shards.map((shard) => this.#lagMs(shard));
+    const isHealthy = shards.length > 0 && isSettled && !isCopying &&
+      shards.every(({ problem }) => problem === undefined);
+    const lagMs = Math.max(0, ...lagsMs);
     const keys = sum((shard) => shard.keys);
-    const first = isCopying
-      ? this.#copyingText(keys)
-      : this.#followingText(keys, sum(lagBytesOf), Math.max(0, ...lagsMs));
+    const first = isCopying ? this.#copyingText(keys) : replicatingText(
+      keys,
+      lagText(sum(lagBytesOf), lagMs),
+      this.#samples.rate((sample) => sample.confirmedBytes),
+    );
     const lines = shards.map((shard, index) => shardText(shard, lagsMs[index]));
     const isShort = shards.length <= SHARDS_SHOWN_MAX;
     return {
@@ -88,52 +84,32 @@ export class ClusterProgress {
           isShort || lagsMs[index] > 0 || !shards[index].isCopied
         ).slice(0, SHARDS_SHOWN_MAX),
       ],
-      isInSync: this.#samplesInSync >= IN_SYNC_SAMPLES,
+      isInSync: this.#samples.noteLag(isHealthy ? lagMs : Infinity),
     };
   }
 
   /** Age of the latest moment of which the target has all of a shard. */
-  #lagMs(nowMs: number, shard: ShardMetrics): number {
+  #lagMs(shard: ShardMetrics): number {
     if (lagBytesOf(shard) === 0) return 0;
-    const had = this.#samples.findLast(({ offsets }) =>
+    return this.#samples.ageMs(({ offsets }) =>
       (offsets.get(shard.name) ?? Infinity) <= shard.confirmedOffset
     );
-    return nowMs - (had ?? this.#samples[0]).nowMs;
   }
 
   /** `Copying: 339,969 of 550,668 keys (61%), 43.0 MB, 8.7 MB/s, 4 s left` */
   #copyingText(keys: number): string {
-    const { doneKeys, copiedBytes } = this.#samples.at(-1)!;
+    const { doneKeys, copiedBytes } = this.#samples.last;
     const done = Math.min(keys, Math.floor(doneKeys));
     const percent = percentOf(done, keys);
-    const keysRate = this.#rate((sample) => sample.doneKeys);
+    const keysRate = this.#samples.rate((sample) => sample.doneKeys);
     const left = keysRate > 0
       ? `, ${duration((keys - done) / keysRate)} left`
       : "";
     return `Copying: ${done.toLocaleString("en-US")} of ${
       count(keys, "key")
     } (${percent}%), ${megabytes(copiedBytes)}, ${
-      megabytes(this.#rate((sample) => sample.copiedBytes))
+      megabytes(this.#samples.rate((sample) => sample.copiedBytes))
     }/s${left}`;
-  }
-
-  #followingText(keys: number, lagBytes: number, lagMs: number): string {
-    const rate = this.#rate((sample) => sample.confirmedBytes);
-    return `Replicating: ${count(keys, "key")}, ${behind(lagBytes, lagMs)}, ${
-      megabytes(rate)
-    }/s`;
-  }
-
-  /** A value's growth a second, lately. */
-  #rate(valueOf: (sample: Sample) => number): number {
-    const last = this.#samples.at(-1)!;
-    const first = this.#samples.find(({ nowMs }) =>
-      last.nowMs - nowMs <= RATE_MS
-    )!;
-    const durationMs = last.nowMs - first.nowMs;
-    return durationMs === 0
-      ? 0
-      : Math.max(0, 1000 * (valueOf(last) - valueOf(first)) / durationMs);
   }
 }
 
@@ -141,15 +117,11 @@ function lagBytesOf({ streamOffset, confirmedOffset }: ShardMetrics): number {
   return Math.max(0, streamOffset - confirmedOffset);
 }
 
-function behind(lagBytes: number, lagMs: number): string {
-  return `${count(lagBytes, "byte")} (${(lagMs / 1000).toFixed(1)} s) behind`;
-}
-
 function shardText(shard: ShardMetrics, lagMs: number): string {
   const { name, keys, doneKeys, isCopied, problem } = shard;
   if (problem !== undefined) return `  ${name}: ${problem}`;
   return isCopied
-    ? `  ${name}: ${behind(lagBytesOf(shard), lagMs)}`
+    ? `  ${name}: ${lagText(lagBytesOf(shard), lagMs)}`
     : `  ${name}: ${percentOf(doneKeys, keys)}%`;
 }
 

@@ -14,13 +14,18 @@
  */
 
 import { isOnDisk } from "../../common/disk.ts";
-import { type Info, type Server, ServerError } from "../../common/server.ts";
+import {
+  ignoreServerError,
+  type Info,
+  type Server,
+  ServerError,
+} from "../../common/server.ts";
 import { count } from "../../common/words.ts";
 import {
   checkInterrupt,
+  closeClients,
   type Cutover,
   SwitchError,
-  throwSwitchError,
 } from "../switch.ts";
 import type { Cluster, NodeGroup } from "../../common/cluster/cluster.ts";
 import type { ClusterCopy } from "./cluster_copy.ts";
@@ -40,7 +45,7 @@ const POLL_MS = 5;
 const MARGIN_MS = 1000;
 
 /**
- * Performs the cutover. Rejects with `SwitchError`.
+ * Performs the cutover. Rejects with `SwitchError` or `ServerError`.
  *
  * @returns for how long writes were held back, in milliseconds
  */
@@ -48,19 +53,9 @@ export async function switchClusters(
   cutover: ClusterCutover,
   holdMs: number,
 ): Promise<number> {
-  const { from, to } = cutover;
+  const { from, to, copy, clock } = cutover;
   using masters = from.groupOf(from.map.masters);
   using targets = to.groupOf(to.map.masters);
-  return await hold(cutover, masters, targets, holdMs).catch(throwSwitchError);
-}
-
-async function hold(
-  cutover: ClusterCutover,
-  masters: NodeGroup,
-  targets: NodeGroup,
-  holdMs: number,
-): Promise<number> {
-  const { from, copy, clock } = cutover;
   // All connections are there before anybody has to wait.
   const settings = await masters.each((server) => server.settings());
   await targets.each((server) => server.call("PING"));
@@ -100,7 +95,11 @@ async function hold(
     throw error;
   }
   copy.close();
-  await masters.each(release);
+  // Clients that waited to write are refused. If this fails, the pause ends by itself.
+  await masters.each((server) =>
+    server.callIdempotent("CLIENT", "UNPAUSE").then(() => closeClients(server))
+      .catch(ignoreServerError)
+  );
   const heldMs = clock.monotonicMs() - startMs;
   await settle(from, masters.nodes);
   return heldMs;
@@ -213,21 +212,6 @@ async function restore(masters: NodeGroup): Promise<void> {
       `${error.message}. Make sure that every master of the old cluster accepts writes: ` +
         "run CLIENT UNPAUSE, and reset min-replicas-to-write if it is set to a billion.",
     );
-  }
-}
-
-/**
- * Clients that waited to write are refused, and the others closed, so that they look
- * for their cluster again.
- */
-async function release(server: Server): Promise<void> {
-  try {
-    await server.callIdempotent("CLIENT", "UNPAUSE");
-    await server.callIdempotent("CLIENT", "KILL", "TYPE", "normal");
-    await server.callIdempotent("CLIENT", "KILL", "TYPE", "pubsub");
-  } catch (error) {
-    // The pause ends by itself, and the switch has been made.
-    if (!(error instanceof ServerError)) throw error;
   }
 }
 

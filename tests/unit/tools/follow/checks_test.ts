@@ -1,7 +1,7 @@
 import { strict as assert } from "node:assert";
 import { check } from "../../../../src/tools/follow/checks.ts";
 import type { ServerFacts } from "../../../../src/tools/follow/facts.ts";
-import { cutoverProblem } from "../../../../src/tools/follow/findings.ts";
+import { cutoverProblem } from "../../../../src/tools/follow/finding.ts";
 import { parseOptions } from "../../../../src/tools/follow/options.ts";
 import { Info } from "../../../../src/tools/common/server.ts";
 

@@ -1,6 +1,6 @@
 /** The state that the parts of a cluster copy share. */
 
-import type { Stream } from "../../../../base/interfaces.ts";
+import type { Clock, Stream } from "../../../../base/interfaces.ts";
 import type { RdbForm } from "../../../../replication/protocol/mod.ts";
 import type { Endpoint } from "../../../common/address.ts";
 import type { Definition } from "../../../common/cluster/definitions.ts";
@@ -9,12 +9,12 @@ import type { TargetLimits } from "../../../common/cluster/target_limits.ts";
 import type { CommandKinds } from "../source/command_kinds.ts";
 import type { Risk } from "../../options.ts";
 import type { Target } from "../target/target.ts";
-import type { Times } from "./dispatcher.ts";
 import type { Doubts } from "./doubts.ts";
 import type { Writes } from "./writes.ts";
 
 /** The facts about both clusters, and the means to copy from one to the other. */
 export interface CopySettings {
+  readonly clock: Clock;
   readonly codec: RdbCodec;
   readonly limits: TargetLimits;
   /** Whether source and target read what AiKv alone has. */
@@ -29,7 +29,6 @@ export interface CopySettings {
 /** The state and the callbacks that the followers of all shards share. */
 export interface CopyContext extends CopySettings {
   readonly kinds: CommandKinds;
-  readonly times: Times;
   readonly target: Target;
   /** The target is no cluster, so it cannot list the keys of a slot. */
   readonly isTargetSingle: boolean;

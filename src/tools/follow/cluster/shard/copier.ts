@@ -6,6 +6,7 @@
 import { fromBytes, toBytes } from "../../../../base/byte_string.ts";
 import { keySlot, SLOTS } from "../../../../base/key_slot.ts";
 import { bulkOf, elementsOf, lineOf } from "../../../../base/resp/replies.ts";
+import { scanPageOf } from "../../../common/pipeline.ts";
 import { Info } from "../../../common/server.ts";
 import { brokenRuleText } from "../compactions.ts";
 import { restoreCommands } from "../../../common/cluster/target_limits.ts";
@@ -60,8 +61,8 @@ export class Copier {
    * any more, so keys are copied even if they expire at any moment.
    */
   async copySome(isFinal: boolean): Promise<boolean> {
-    const { doubts, writes, times, reader } = this.#context;
-    const startMs = times.monotonicMs();
+    const { doubts, writes, clock, reader } = this.#context;
+    const startMs = clock.monotonicMs();
     const nowMs = isFinal ? Infinity : startMs;
     if (doubts.slotCount === 0 && !doubts.isDue(nowMs)) return false;
     const source = await reader();
@@ -94,7 +95,7 @@ export class Copier {
     this.#learn(
       keys.length,
       source.receivedBytes - before,
-      times.monotonicMs() - startMs,
+      clock.monotonicMs() - startMs,
     );
     return true;
   }
@@ -166,10 +167,10 @@ export class Copier {
     offset: number,
     isFinal: boolean,
   ): boolean {
-    const { writes, times, doubts, codec, limits, isAikv } = this.#context;
+    const { writes, clock, doubts, codec, limits, isAikv } = this.#context;
     const name = nameOf(key.id);
     const expiryMs = Number(lineOf(expiry));
-    const leftMs = expiryMs < 0 ? Infinity : expiryMs - times.targetMs();
+    const leftMs = expiryMs < 0 ? Infinity : expiryMs - clock.nowMs();
     if (payload === undefined || expiryMs === NO_KEY_MS) {
       writes.copy(key, offset, [["DEL", name]]);
     } else if (leftMs > SOON_MS || isFinal) {
@@ -180,7 +181,7 @@ export class Copier {
         restoreCommands(limits, name, readable, Math.max(0, expiryMs)),
       );
     } else {
-      doubts.addKey(key.slot, key.id, dueAfter(times, leftMs));
+      doubts.addKey(key.slot, key.id, dueAfter(clock, leftMs));
       return false;
     }
     return true;
@@ -287,13 +288,12 @@ async function sweep(
     do {
       const page = await node.ask(db, ["SCAN", cursor, "COUNT", SCAN_COUNT]);
       if (page === undefined) return false;
-      const [next, keys] = elementsOf(page)!;
-      const names = elementsOf(keys)!.map((key) => bulkOf(key)!)
-        .filter((name) => slots.has(keySlot(name)));
+      const [next, keys] = scanPageOf(page);
+      const names = keys.filter((name) => slots.has(keySlot(name)));
       if (names.length > 0 && !await node.ask(db, ["UNLINK", ...names])) {
         return false;
       }
-      cursor = fromBytes(bulkOf(next)!);
+      cursor = next;
     } while (cursor !== "0");
   }
   return true;

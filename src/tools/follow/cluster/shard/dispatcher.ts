@@ -4,6 +4,7 @@
  */
 
 import { fromBytes } from "../../../../base/byte_string.ts";
+import type { Clock } from "../../../../base/interfaces.ts";
 import { keySlot } from "../../../../base/key_slot.ts";
 import type { Definition } from "../../../common/cluster/definitions.ts";
 import {
@@ -31,13 +32,6 @@ const DOCUMENT = "json:";
 /** Transactions of more bytes are not kept together. */
 const TRANSACTION_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Time at this machine and at the target. */
-export interface Times {
-  monotonicMs(): number;
-  /** Unix time of the target's node that is furthest ahead. */
-  targetMs(): number;
-}
-
 /** Way of commands to the target. */
 export interface CommandTaker {
   /** Sends commands for keys of a slot together; false if its node cannot be reached. */
@@ -49,7 +43,7 @@ export interface DispatcherParts {
   readonly kinds: CommandKinds;
   readonly doubts: Doubts;
   readonly writes: CommandTaker;
-  readonly times: Times;
+  readonly clock: Clock;
   /** All keys have changed, or nobody knows which. */
   onEverything(): void;
   onFunctions(): void;
@@ -179,7 +173,7 @@ export class Dispatcher {
     { command, kind, db }: Held,
     offset: number,
   ): number | undefined {
-    const { doubts, times, onEverything } = this.#parts;
+    const { doubts, clock, onEverything } = this.#parts;
     if (kind.role === "remark") {
       this.#hearRemark(command, db);
       return undefined;
@@ -199,14 +193,14 @@ export class Dispatcher {
     if (mine.length === 0) return undefined;
     const [{ slot }] = uses;
     const expiryMs = kind.mayExpire ? expiryMsOf(command, kind) : undefined;
-    const leftMs = (expiryMs ?? Infinity) - times.targetMs();
+    const leftMs = (expiryMs ?? Infinity) - clock.nowMs();
     const canBeSent = kind.role === "write" && leftMs > SOON_MS && !isTimed &&
       uses.every((use) => use.slot === slot);
     if (canBeSent) {
       const isSent = doubts.judge(uses, offset, isAbsolute(command, kind));
       return isSent ? slot : undefined;
     }
-    const dueMs = leftMs === Infinity ? undefined : dueAfter(times, leftMs);
+    const dueMs = leftMs === Infinity ? undefined : dueAfter(clock, leftMs);
     for (const use of mine) {
       if (use.isWritten) doubts.addKey(use.slot, use.id, dueMs);
     }
@@ -237,6 +231,6 @@ export class Dispatcher {
 }
 
 /** When a key is to be copied of which there is so much time left. */
-export function dueAfter(times: Times, leftMs: number): number {
-  return times.monotonicMs() + EXPIRY_MARGIN_MS + Math.max(0, leftMs);
+export function dueAfter(clock: Clock, leftMs: number): number {
+  return clock.monotonicMs() + EXPIRY_MARGIN_MS + Math.max(0, leftMs);
 }

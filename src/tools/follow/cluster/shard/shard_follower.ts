@@ -69,11 +69,11 @@ export class ShardFollower {
     this.#context = context;
     this.#endpoint = endpoint;
     this.#takesSnapshot = takesSnapshot;
-    const { kinds, times, target, onFunctions, onConfusion, onProblem } =
+    const { kinds, clock, target, onFunctions, onConfusion, onProblem } =
       context;
     const { doubts } = this;
     this.#losses = target.losses;
-    const writes = new Writes(doubts, kinds, times, (problem, isPassing) => {
+    const writes = new Writes(doubts, kinds, clock, (problem, isPassing) => {
       if (isPassing) onConfusion();
       else onProblem(problem);
       this.#signal.notify();
@@ -84,7 +84,7 @@ export class ShardFollower {
       kinds,
       doubts,
       writes,
-      times,
+      clock,
       onEverything: () => doubts.addAll(),
       onFunctions,
       onDefinition: context.onDefinition,
@@ -125,7 +125,7 @@ export class ShardFollower {
   noteExpired(slot: number, id: string): void {
     if (!this.doubts.owns(slot)) return;
     // Mostly the source's stream says so, too, and then all is well.
-    this.doubts.addKey(slot, id, dueAfter(this.#context.times, 0));
+    this.doubts.addKey(slot, id, dueAfter(this.#context.clock, 0));
     this.#writes.review(slot);
   }
 
@@ -346,7 +346,7 @@ export class ShardFollower {
   cron(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
-    const nowMs = this.#context.times.monotonicMs();
+    const nowMs = this.#context.clock.monotonicMs();
     if (stream.receivedBytes !== this.#heardBytes) {
       this.#heardBytes = stream.receivedBytes;
       this.#heardMs = nowMs;

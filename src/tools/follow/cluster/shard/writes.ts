@@ -4,6 +4,7 @@
  */
 
 import { toText } from "../../../../base/byte_string.ts";
+import type { Clock } from "../../../../base/interfaces.ts";
 import { strict as assert } from "node:assert";
 import { frameOf, type Part } from "../../../../base/resp/encoder.ts";
 import { isError, lineOf } from "../../../../base/resp/replies.ts";
@@ -25,7 +26,6 @@ import {
 } from "../source/stream_command.ts";
 import type { Routes } from "../target/target.ts";
 import type { TargetNode } from "../target/target_node.ts";
-import type { Times } from "./dispatcher.ts";
 import type { DoubtfulKey, Doubts } from "./doubts.ts";
 import { databaseOf, nameOf } from "./key_id.ts";
 
@@ -63,7 +63,7 @@ export class Writes {
   #pipelines = new Map<TargetNode, Pipeline | undefined>();
   readonly #doubts: Doubts;
   readonly #kinds: CommandKinds;
-  readonly #times: Times;
+  readonly #clock: Clock;
   readonly #onRefusal: OnRefusal;
   #sections: Section[] = [{ end: undefined, open: 0 }];
   #confirmedOffset = 0;
@@ -74,12 +74,12 @@ export class Writes {
   constructor(
     doubts: Doubts,
     kinds: CommandKinds,
-    times: Times,
+    clock: Clock,
     onRefusal: OnRefusal,
   ) {
     this.#doubts = doubts;
     this.#kinds = kinds;
-    this.#times = times;
+    this.#clock = clock;
     this.#onRefusal = onRefusal;
   }
 
@@ -194,7 +194,7 @@ export class Writes {
 
   /** A key cannot be copied now. */
   postpone({ slot, id }: DoubtfulKey): void {
-    this.#doubts.addKey(slot, id, this.#times.monotonicMs() + PAUSE_MS);
+    this.#doubts.addKey(slot, id, this.#clock.monotonicMs() + PAUSE_MS);
   }
 
   #begin(write: Write): Write {

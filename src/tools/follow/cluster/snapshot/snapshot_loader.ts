@@ -52,15 +52,15 @@ export class SnapshotLoader {
   }
 
   #send(key: SnapshotKey): void {
-    const { doubts, writes, times } = this.#context;
+    const { doubts, writes, clock } = this.#context;
     const { db, name } = key;
     const slot = keySlot(name);
     if (!doubts.owns(slot)) return;
     const id = keyIdOf(db, name);
     if (doubts.isCopied({ slot, id }, this.#offset)) return;
-    const leftMs = firstExpiryMs(key) - times.targetMs();
+    const leftMs = firstExpiryMs(key) - clock.nowMs();
     if (leftMs <= SOON_MS) {
-      return doubts.addKey(slot, id, dueAfter(times, leftMs));
+      return doubts.addKey(slot, id, dueAfter(clock, leftMs));
     }
     if (!writes.load({ slot, id }, writingCommands(key, true))) {
       doubts.addKey(slot, id);

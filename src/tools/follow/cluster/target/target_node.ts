@@ -234,17 +234,10 @@ export class TargetNode {
   }
 
   /** The reply to a command in a database; undefined if it is an error, or there is none. */
-  ask(db: number, command: Command): Promise<Uint8Array | undefined> {
-    return new Promise((resolve) => {
-      const pipeline = this.#pipeline;
-      if (pipeline === undefined) return resolve(undefined);
-      this.select(db);
-      pipeline.call(
-        [command],
-        (reply) =>
-          resolve(reply && !isError(reply) ? reply.slice() : undefined),
-      );
-    });
+  async ask(db: number, command: Command): Promise<Uint8Array | undefined> {
+    this.select(db);
+    const reply = await this.#pipeline?.ask(command);
+    return reply && !isError(reply) ? reply : undefined;
   }
 
   close(): void {

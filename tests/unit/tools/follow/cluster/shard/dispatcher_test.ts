@@ -30,7 +30,7 @@ function start() {
         return true;
       },
     },
-    times: { monotonicMs: () => 0, targetMs: () => NOW_MS },
+    clock: { monotonicMs: () => 0, nowMs: () => NOW_MS },
     onEverything: () => heard.push("everything"),
     onFunctions: () => heard.push("functions"),
     onDefinition: (words) => heard.push(words.join(" ")),
