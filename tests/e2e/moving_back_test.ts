@@ -20,7 +20,7 @@ const WRITERS = 4;
 const PAUSE_MS = 10;
 const DATABASES = [0, 3];
 /** A name that is not UTF-8. */
-const ODD_USER = new Uint8Array([0x75, 0xff, 0xfe]);
+const ODD_USER = new Uint8Array([0x75, 0xe0, 0xfe]);
 
 async function call(
   server: TestServer,

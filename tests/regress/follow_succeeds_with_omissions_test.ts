@@ -118,6 +118,21 @@ moveTest(
 );
 
 moveTest(
+  "notifications that a cluster cannot save are not hidden by those of the relay",
+  true,
+  async ({ from, to, follow }) => {
+    await from.call("CONFIG", "SET", "notify-keyspace-events", "Ex");
+    for (const server of [from, to]) {
+      await server.call("ACL", "SETUSER", "default", "-config|rewrite");
+    }
+    assert.match(
+      await follow(EXIT.checkFailed, "--switch"),
+      /notify-keyspace-events.*NOPERM.*--waive settings/,
+    );
+  },
+);
+
+moveTest(
   "protected data is not copied to a server without a password",
   false,
   async ({ from, follow }) => {

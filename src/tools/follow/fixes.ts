@@ -35,18 +35,13 @@ export function sideOfServer(endpoint: Endpoint, facts: ServerFacts): NewSide {
   return { facts, masters: [endpoint], replicas };
 }
 
-/** Copies the settings before replication starts. Resolves to whether it may start. */
-export async function copySettings(
+/** Copies the settings before replication starts. Resolves to those that could not be copied. */
+export function copySettings(
   move: Move<unknown>,
   old: ServerFacts,
   side: NewSide,
-): Promise<boolean> {
-  const { options, screen } = move;
-  const failures = await applyFixes(move, side, (to) => checkSettings(old, to));
-  const urgent = failures.filter(({ risk }) => risk === "defaults");
-  const problem = cutoverProblem(urgent, options);
-  if (problem !== undefined) screen.line(problem);
-  return problem === undefined;
+): Promise<Found> {
+  return applyFixes(move, side, (to) => checkSettings(old, to));
 }
 
 /**

@@ -90,7 +90,18 @@ async function moveServer(parts: Move<Server>): Promise<number> {
   ];
   const exitCode = printFindings(screen, findings, options);
   if (exitCode !== undefined) return exitCode;
-  if (!await copySettings(parts, old, sideOfServer(options.to, fresh))) {
+  const failures = await copySettings(
+    parts,
+    old,
+    sideOfServer(options.to, fresh),
+  );
+  // The others are tried again at the cutover.
+  const problem = cutoverProblem(
+    failures.filter(({ risk }) => risk === "defaults"),
+    options,
+  );
+  if (problem !== undefined) {
+    screen.line(problem);
     return EXIT.checkFailed;
   }
   if (needsModuleFormat(old, fresh)) await useModuleFormat(from);

@@ -95,7 +95,7 @@ export async function moveCluster(
   ];
   const exitCode = printFindings(screen, findings, options);
   if (exitCode !== undefined) return exitCode;
-  if (!await copySettings(move, oldFacts, sideOf(to, newFacts))) {
+  if (!await hasCopiedSettings(move, oldFacts, newFacts)) {
     return EXIT.checkFailed;
   }
   if (needsModuleFormat(oldFacts, newFacts)) {
@@ -106,6 +106,18 @@ export async function moveCluster(
   });
   if (newFacts.info.keys > 0) await emptied(to);
   return await follow(move, oldFacts, newFacts);
+}
+
+/** A failure cannot wait for the cutover, because the relay's own settings would hide it. */
+async function hasCopiedSettings(
+  move: Move<Cluster>,
+  old: ClusterFacts,
+  fresh: ClusterFacts,
+): Promise<boolean> {
+  const failures = await copySettings(move, old, sideOf(move.to, fresh));
+  const problem = cutoverProblem(failures, move.options);
+  if (problem !== undefined) move.screen.line(problem);
+  return problem === undefined;
 }
 
 function sideOf(cluster: Cluster, facts: ClusterFacts): NewSide {
@@ -188,7 +200,7 @@ async function follow(
 async function finishSettings(move: Move<Cluster>): Promise<void> {
   const { from, to } = move;
   const [old, fresh] = [await clusterFactsOf(from), await clusterFactsOf(to)];
-  await copySettings(move, old, sideOf(to, fresh));
+  await hasCopiedSettings(move, old, fresh);
   if (!hasCatalog(fresh)) await to.tellMasters(rewriteConfiguration);
 }
 
