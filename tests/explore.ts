@@ -12,6 +12,7 @@ const GENERATED = [
   "tests/property",
   "tests/differential",
   "tests/crash",
+  "tests/e2e/high_availability/operator_test.ts",
 ];
 
 /** How much longer than by default; a setting that is there already wins. */

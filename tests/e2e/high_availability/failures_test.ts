@@ -42,7 +42,7 @@ siteTest(
 
     const [one, two, old] = first;
     await old.lose();
-    spare.serve(manual("--replace"));
+    spare.serve(manual("--replace 10."));
     await site.settled([one, two, spare]);
     Deno.kill(proxy.pid, "SIGTERM");
     await proxy.ended;
@@ -51,7 +51,7 @@ siteTest(
 
     old.reconnect();
     assert.equal(await old.serve().ended, 1);
-    assert.match(old.supervisor.text, /This machine was replaced/);
+    assert.match(old.supervisor.text, /This machine was removed or replaced/);
     assert.deepEqual(old.processes, []);
 
     // The new machine counts for etcd's majority and for the data.

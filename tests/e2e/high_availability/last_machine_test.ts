@@ -31,7 +31,7 @@ siteTest(
       assert.equal((await ask("", place)).text, "");
     }
     await spare.run("mv secret right && openssl rand -hex 32 >secret");
-    await spare.serve(manual("--replace")).says(/has another secret/);
+    await spare.serve(manual("--replace 10.")).says(/has another secret/);
     await spare.stop();
     await spare.run("mv right secret && rm -r aikv-cluster");
 

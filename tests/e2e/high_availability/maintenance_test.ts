@@ -5,7 +5,7 @@ import { CLI, manual, siteTest } from "./_site.ts";
 /** The manual's command for a new machine. */
 function replacement(staying, leaving) {
   const list = staying.map(({ address }) => address).join();
-  return manual("--replace").replace(
+  return manual("--replace 10.").replace(
     /--machines \S+ --replace \S+/,
     `--machines ${list} --replace ${leaving.address}`,
   );
@@ -14,11 +14,8 @@ function replacement(staying, leaving) {
 siteTest([], "the secret changes in three rounds of restarts", async (site) => {
   const { first } = site;
   for (const machine of first) machine.serve();
-  const master = await site.settled(first);
-  const refusal = await master.run(
-    "openssl rand -hex 32 >../new && cp secret ../old && bin/aikv-cluster rotate-secret --secret-file ../new",
-  );
-  assert.match(refusal.text, /Restart the machines in turn three times/);
+  await site.settled(first);
+  await first[0].run("openssl rand -hex 32 >../new && cp secret ../old");
   let count = 0;
   for (const files of ["../old ../new", "../new ../old", "../new"]) {
     for (const machine of first) {

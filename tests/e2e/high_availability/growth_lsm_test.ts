@@ -1,0 +1,3 @@
+import { growthTest } from "./_growth.ts";
+
+growthTest("lsm");
