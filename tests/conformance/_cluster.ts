@@ -59,6 +59,13 @@ const DROPS_BUSY_NODE: ReadonlySet<string> = new Set([
 const NO_WAIT_FOR_BUSY =
   "foreach_redis_id id {catch {R $id config set cluster-busy-timeout 0}}";
 
+/** Units in which the last node of a shard of three has to take over and serve. */
+const GOES_ON_ALONE: ReadonlySet<string> = new Set([
+  "cluster/07-replica-migration",
+]);
+const ONE_COPY =
+  "foreach_redis_id id {catch {R $id config set cluster-min-in-sync 1}}";
+
 /** Addition to `tests/instances.tcl` for this suite. */
 export function clusterScript(
   unit: string,
@@ -76,6 +83,7 @@ proc spawn_instance {type base_port count args} {
     # elects another leader. Redis has no such option.
     foreach_redis_id id {catch {R $id config set cluster-failover-timeout ${failoverMs}}}
     ${DROPS_BUSY_NODE.has(unit) ? NO_WAIT_FOR_BUSY : ""}
+    ${GOES_ON_ALONE.has(unit) ? ONE_COPY : ""}
 }
 ${MOVES_ALL_SLOTS.has(unit) ? FEW_SLOTS : ""}`;
 }
