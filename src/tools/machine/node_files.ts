@@ -158,14 +158,27 @@ export class NodeFiles {
     directives: readonly Directive[],
   ): void {
     const first = this.#configure(numbers, 1, directives);
-    const isGiven = ([name]: Directive): boolean =>
-      directives.some(([one]) => one === name || one === "include");
+    const has = (option: string): boolean =>
+      directives.some(([name]) => name === option);
     for (const number of numbers.slice(1)) {
-      const ports = shiftedPorts(first, number - 1).filter(isGiven);
+      const own = this.#portsOf(numbers, number, directives);
+      const ports = shiftedPorts(first, number - 1).filter(([name]) =>
+        has(name) || has("include") || own.get(name) === first.ports.get(name)
+      );
       const others = directives
         .filter(([name]) => !ports.some(([one]) => one === name));
       this.#configure(numbers, number, [...others, ...ports], first);
     }
+  }
+
+  #portsOf(
+    numbers: readonly number[],
+    number: number,
+    directives: readonly Directive[],
+  ): NodeSettings["ports"] {
+    const old = this.#textOf(numbers, number);
+    const text = withDirectives(old, this.#includes(old, directives));
+    return readConfiguration(this.#files, text).ports;
   }
 
   /** Makes the directory and the configuration of a node that is new, or has lost them. */

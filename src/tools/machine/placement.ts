@@ -178,14 +178,18 @@ class Placer {
   spreadMasters(): void {
     const ledBy = (machine: MachineName): Copy[][] =>
       this.#shards.filter(([master]) => master.machine === machine);
+    // A shard that is new, or gets another master anyway, needs no further failover.
+    const costOfChange = ([{ node }]: Copy[]): number =>
+      Number(this.#before.some(([master]) => master === node));
     const relieve = (
       machine: MachineName,
       countMax: number,
       seen: Set<MachineName>,
     ): boolean => {
       seen.add(machine);
-      // The last shards are the new ones, whose masters cost nothing to change.
-      for (const shard of ledBy(machine).toReversed()) {
+      const shards = ledBy(machine).toReversed()
+        .sort((one, other) => costOfChange(one) - costOfChange(other));
+      for (const shard of shards) {
         const heirs = shard.toSorted((one, other) =>
           ledBy(one.machine).length - ledBy(other.machine).length
         );

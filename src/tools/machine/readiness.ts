@@ -1,5 +1,6 @@
 /** Whether a machine's nodes serve and are replicated, and if not, why. */
 
+import { anchorOf } from "../cluster_admin/layout.ts";
 import {
   inSyncCount,
   isReport,
@@ -21,6 +22,8 @@ import type { Access } from "./parts.ts";
 const PATIENCE_MS = 10_000;
 /** Replication that is down for so long is reported as broken. */
 const DOWN_MS_MAX = 30_000;
+/** The obstacles of a change that only a decision removes. */
+const NEEDS_OPERATOR = /--accept-data-loss|delete its directory/;
 
 /** The result of one look at the nodes. */
 export interface Verdict {
@@ -60,6 +63,14 @@ export function isServing({ lines, self }: Report): boolean {
 function isOutsider({ lines, self, info }: Report): boolean {
   return lines.length === 1 && self.slots.length === 0 &&
     info.get("cluster_store_state") === "available";
+}
+
+function haveEveryShard(reports: readonly Report[]): boolean {
+  const ids = reports.map(({ self }) => self.id);
+  const shards = shardsOf(anchorOf(reports).lines)
+    .filter(({ slotCount }) => slotCount > 0);
+  return shards.length > 0 &&
+    shards.every(({ nodes }) => nodes.some(({ id }) => ids.includes(id)));
 }
 
 function isCopying(report: Report): boolean {
@@ -104,8 +115,13 @@ export class Readiness {
     const lagging = reports.find(replicationProblem);
     if (lagging !== undefined) return this.#lagging(local, lagging, reports);
     if (!isChanging) return { state: "ready", haveAllAnswered: true };
-    const text = progress.lines.at(-1) ?? "the cluster is being formed";
-    return this.#waiting(text.replace(/^Waiting: |\.$/g, ""), true);
+    const text = (progress.lines.at(-1) ?? "the cluster is being formed")
+      .replace(/^Waiting: |\.$/g, "");
+    if (!NEEDS_OPERATOR.test(text) || this.#troubleMs(text) < PATIENCE_MS) {
+      return this.#waiting(text, true);
+    }
+    const line = `The nodes are running, but ${text}.`;
+    return { state: "broken", line, haveAllAnswered: true };
   }
 
   #waiting(text: string, haveAllAnswered: boolean): Verdict {
@@ -126,8 +142,7 @@ export class Readiness {
 
   #lost(local: LocalCluster, node: Report, all: readonly Report[]): Verdict {
     const text = `${node.name} is not in the cluster`;
-    const hasSource = !local.isOnOneMachine ||
-      all.some(({ isClusterOk }) => isClusterOk);
+    const hasSource = !local.isOnOneMachine || haveEveryShard(all);
     const needsRepair = hasSource && node.info.keys === 0;
     if (needsRepair || this.#troubleMs(text) < PATIENCE_MS) {
       return { ...this.#waiting(text, true), needsRepair };
