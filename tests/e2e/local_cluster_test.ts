@@ -71,7 +71,7 @@ Deno.test("aikv-cluster makes a cluster, keeps its nodes alive, and starts it ag
         }
         const { code, text } = await run("status", ...folder);
         assert.equal(code, 0, text);
-        assert.match(text, /^node2 +\d+ +\d+ +master +5461-10922 +\d+ /m);
+        assert.match(text, /^node2 +\d+ +\d+ +master +5462-10922 +\d+ /m);
       },
     );
 

@@ -56,7 +56,7 @@ Deno.test("a local cluster grows, shrinks and changes its generated secret, and 
   });
 });
 
-Deno.test("start names a node that has lost its files, and replace takes it back", async () => {
+Deno.test("a replica that has lost its files rejoins at the next start", async () => {
   const options = ["--nodes", "2", "--replicas", "1"];
   await withCluster(options, async (clients, folder) => {
     await clients.call("SET", "key", "kept");
@@ -75,11 +75,7 @@ Deno.test("start names a node that has lost its files, and replace takes it back
       if (name === "redis.conf") continue;
       await Deno.remove(`${directory}/${name}`, { recursive: true });
     }
-    await fails(
-      ["start", ...folder, "--daemonize", "yes"],
-      /node2 is not in the cluster.*replace --dir .* --new node2/,
-    );
-    await succeeds(["replace", ...folder, "--new", "node2"]);
+    await succeeds(["start", ...folder, "--daemonize", "yes"]);
     await succeeds(["restore-masters", ...folder]);
     assert.match(await succeeds(["status", ...folder]), /replica of node1/);
     assert.match(await succeeds(["compare", ...folder]), /All replicas agree/);
@@ -87,7 +83,57 @@ Deno.test("start names a node that has lost its files, and replace takes it back
   });
 });
 
-Deno.test("the first node is replaced after its directory was deleted, with its port and password", async () => {
+Deno.test("a lost only copy is named, and replace gives up its keys", async () => {
+  await withCluster(["--nodes", "2"], async (clients, folder) => {
+    await clients.call("SET", "b", "kept");
+    await succeeds(["stop", ...folder]);
+    await Deno.remove(`${folder[1]}/node2`, { recursive: true });
+    await fails(
+      ["start", ...folder, "--daemonize", "yes"],
+      /node2 is not in the cluster.*replace --dir .* --new node2/,
+    );
+    const replace = ["replace", ...folder, "--new", "node2"];
+    await fails(replace, /add --accept-data-loss yes/);
+    await succeeds([...replace, "--accept-data-loss", "yes"]);
+    assert.equal(await clients.call("GET", "b"), "kept");
+    assert.equal(await clients.call("SET", "a", "new"), "OK");
+  });
+});
+
+Deno.test("a local cluster is resized and restarted under load, and deletes the nodes that leave", async () => {
+  await withCluster(
+    ["--nodes", "2", "--replicas", "1"],
+    async (clients, folder) => {
+      const processes = async () =>
+        (await succeeds(["status", ...folder])).match(/^node\d +\d+ +\d+/gm);
+      {
+        await using load = await Load.start(clients, PASSWORD);
+        await succeeds(["resize", ...folder, "--shards", "2"]);
+        assert.equal((await processes()).length, 4);
+        await succeeds(["resize", ...folder, "--shards", "1"]);
+        await load.verify();
+      }
+      const names = [...Deno.readDirSync(folder[1])].map(({ name }) => name);
+      assert.deepEqual(names.filter((one) => /^node/.test(one)).sort(), [
+        "node1",
+        "node2",
+      ]);
+      const before = await processes();
+      await succeeds(["restart", ...folder]);
+      const after = await processes();
+      assert.equal(new Set([...before, ...after]).size, 4);
+      assert.match(await succeeds(["status", ...folder]), /replica of node1/);
+      assert.equal(await clients.call("DBSIZE"), 2000);
+      await fails(["resize", ...folder], /requires --shards or --replicas/);
+      await fails(
+        ["remove-machine", ...folder, "--machine", "x"],
+        /has one machine/,
+      );
+    },
+  );
+});
+
+Deno.test("the first node rejoins after its directory was deleted, with its port and password", async () => {
   const options = ["--nodes", "2", "--replicas", "1"];
   await withCluster(options, async (clients, folder) => {
     await clients.call("SET", "key", "kept");
@@ -96,7 +142,16 @@ Deno.test("the first node is replaced after its directory was deleted, with its 
     Deno.kill(pid, "SIGSTOP");
     await Deno.remove(`${folder[1]}/node1`, { recursive: true });
     Deno.kill(pid, "SIGKILL");
-    await succeeds(["replace", ...folder, "--new", "node1"]);
+    await until(
+      "node1 has rejoined",
+      () =>
+        succeeds(["status", ...folder]).then(
+          (text) =>
+            /^node1 .* (master|replica of node2) /m.test(text) &&
+            !text.includes(` ${pid} `),
+          () => false,
+        ),
+    );
     using client = await RespClient.connect({ port: clients.port });
     await assert.rejects(client.call("GET", "key"), /NOAUTH/);
     await client.call("AUTH", PASSWORD);

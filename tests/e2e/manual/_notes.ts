@@ -177,7 +177,8 @@ export const NOTES = {
   "docs/operating/high-availability.md": [
     ...["serve", "serve", "aikv-follow", "26379 SHUTDOWN", "--switch"],
     ...["appendonly", "--replace --switch"],
-    ...["--replace", "take-over"],
+    ...["resize", "remove-machine", "--replace", "restart", "take-over"],
+    "rotate-secret",
   ].map((at) => ({ at, exempt: "tests/e2e/high_availability runs it" })),
   "docs/operating/install.md": [
     { at: "ln -s", before: "mkdir -p ~/.local/bin" },

@@ -7,6 +7,8 @@ import type {
   ProgramSettings,
   RunningProgram,
 } from "../../../../src/base/interfaces.ts";
+import { MachineFolder } from "../../../../src/tools/machine/folder.ts";
+import { applySetup, planStart } from "../../../../src/tools/machine/setup.ts";
 
 export class FakeClock implements Clock {
   /** Durations that somebody slept, in order. */
@@ -62,4 +64,13 @@ export class FakePrograms implements Programs {
     this.#live(program);
     return program;
   }
+}
+
+/** Writes a folder as `aikv-cluster start` does on a machine with two cores. */
+export function startIn(files, options = {}, path = "/c"): MachineFolder {
+  const folder = new MachineFolder(files, path);
+  const parts = { files, network: {}, warn: () => {} };
+  const setup = planStart(parts, folder, { directives: [], ...options }, 2);
+  applySetup(parts, folder, setup);
+  return folder;
 }

@@ -1,23 +1,21 @@
 import assert from "node:assert/strict";
 import { ConnectError } from "../../../../src/base/connect_error.ts";
-import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
-import type { Host } from "../../../../src/tools/machine/host.ts";
-import { Service } from "../../../../src/tools/machine/service.ts";
+import { Machine } from "../../../../src/tools/machine/machine.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
-import { FakeClock, FakePrograms } from "./_support.ts";
+import { FakeClock, FakePrograms, startIn } from "./_support.ts";
 
-/** A service of two nodes that never answer. */
-function makeService(programs: FakePrograms, more: Partial<Host> = {}) {
+/** The supervisor of two nodes that never answer. */
+function makeMachine(programs: FakePrograms, more = {}) {
   const files = new MemoryFiles();
-  const folder = new ClusterFolder(files, "/c");
-  const options = { replicas: 0, isInBackground: false, directives: [] };
-  folder.configure({ nodes: 2, ...options }, 1);
   const clock = new FakeClock();
-  return new Service({
+  const connect = () => Promise.reject(new ConnectError("refused"));
+  const folder = startIn(files);
+  folder.change(({ plan }) => ({ plan: { ...plan, change: undefined } }));
+  return new Machine({
     ...{ files, clock, programs, serverPath: "/bin/aikv-server" },
     sleep: clock.sleep,
     log: () => {},
-    connect: () => Promise.reject(new ConnectError("refused")),
+    network: { connect },
     ...more,
   }, folder);
 }
@@ -26,7 +24,7 @@ Deno.test("if one node cannot start, the others end, and the reason is told", as
   const programs = new FakePrograms((program) => {
     if (program.id === 2) program.finish({ code: 1, errorText: "port taken" });
   });
-  const reason = await makeService(programs).run();
+  const reason = await makeMachine(programs).run();
   assert.equal(reason, "node2 cannot start: port taken");
   assert.deepEqual(programs.started.map(({ signals }) => signals), [
     ["SIGTERM"],
@@ -41,18 +39,18 @@ Deno.test("a node that is to start again does not, if all others were shut down 
     setTimeout(() => programs.started[0].finish({}), 10);
   });
   const { sleep } = new FakeClock();
-  const service = makeService(programs, {
+  const machine = makeMachine(programs, {
     // The first pause of the node that was killed never ends by itself.
     sleep: (ms) => ms === 100 ? new Promise(() => {}) : sleep(ms),
   });
-  assert.equal(await service.run(), undefined);
+  assert.equal(await machine.run(), undefined);
   assert.equal(programs.started.length, 2);
 });
 
-Deno.test("nodes are ended when the service fails itself", async () => {
+Deno.test("nodes are ended when the supervisor fails itself", async () => {
   const programs = new FakePrograms();
   const sleep = () => Promise.reject(new Error("a bug"));
-  await assert.rejects(makeService(programs, { sleep }).run(), /a bug/);
+  await assert.rejects(makeMachine(programs, { sleep }).run(), /a bug/);
   assert.deepEqual(programs.started.map(({ signals }) => signals), [
     ["SIGTERM"],
     ["SIGTERM"],

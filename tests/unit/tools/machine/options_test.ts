@@ -33,7 +33,7 @@ Deno.test("start keeps its own options, and has the others for the nodes", () =>
   assert.deepEqual(request, {
     command: "start",
     directory: "/user/aikv-cluster",
-    options: {
+    ...{
       nodes: 6,
       replicas: 1,
       isInBackground: true,
@@ -49,14 +49,14 @@ Deno.test("start keeps its own options, and has the others for the nodes", () =>
   assert.deepEqual(parse("start"), {
     command: "start",
     directory: "/user/aikv-cluster",
-    options: NONE,
+    ...NONE,
   });
 });
 
 Deno.test("a command line that cannot be meant says what is wrong", () => {
   const refused: Readonly<Record<string, RegExp>> = {
     "": /^Missing command/,
-    "restart": /Unknown command restart/,
+    "restrat": /Unknown command restrat. .*restart/,
     "--nodes 8": /Unknown command --nodes/,
     "start --nodes": /^--nodes requires a value/,
     "start --nodes 0": /^--nodes must be a number from 1/,
@@ -64,6 +64,7 @@ Deno.test("a command line that cannot be meant says what is wrong", () => {
     "start --replicas -1": /^--replicas must be a number from 0/,
     "start --daemonize maybe": /^--daemonize must be yes or no/,
     "start --cluster-enabled no": /remove --cluster-enabled/,
+    "serve --secret-file s --shards 0": /^--shards must be a number from 1/,
     "start -": /from standard input/,
     "start --version": /does not support the option --version/,
     "stop --nodes 3": /^stop accepts only --dir, not nodes/,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { NodeSupervisor } from "../../../../src/tools/machine/supervisor.ts";
+import { NodeProcess } from "../../../../src/tools/machine/process.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { FakeClock, FakePrograms } from "./_support.ts";
 import type { NodeSettings } from "../../../../src/tools/machine/configuration.ts";
@@ -18,14 +18,18 @@ function makeSupervisor(
   const clock = new FakeClock();
   const files = new MemoryFiles();
   const lines: string[] = [];
-  const supervisor = new NodeSupervisor({
-    files,
-    clock,
-    programs,
-    serverPath: "/bin/aikv-server",
-    sleep: sleep ?? clock.sleep,
-    log: (line) => void lines.push(line),
-  }, NODE);
+  const supervisor = new NodeProcess(
+    {
+      files,
+      clock,
+      programs,
+      serverPath: "/bin/aikv-server",
+      sleep: sleep ?? clock.sleep,
+      log: (line) => void lines.push(line),
+    },
+    NODE,
+    () => {},
+  );
   return { supervisor, clock, files, lines };
 }
 
@@ -103,4 +107,16 @@ Deno.test("a pause ends with the cluster", async () => {
   });
   await supervisor.run(() => true);
   assert.equal(programs.started.length, 1);
+});
+
+Deno.test("a node that is restarted on purpose starts again at once, without a complaint", async () => {
+  const programs = new FakePrograms((program) => {
+    if (program.id > 1) queueMicrotask(() => supervisor.end());
+  });
+  const { supervisor, lines } = makeSupervisor(programs);
+  const running = supervisor.run(() => false);
+  supervisor.restart();
+  await running;
+  assert.equal(programs.started.length, 2);
+  assert.deepEqual(lines, []);
 });

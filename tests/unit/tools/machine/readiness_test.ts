@@ -1,70 +1,54 @@
 import assert from "node:assert/strict";
-import { readyLines } from "../../../../src/tools/machine/announcements.ts";
-import type { Directive } from "../../../../src/tools/machine/configuration.ts";
-import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
+import { Info } from "../../../../src/tools/common/server.ts";
+import { parseNodeLines } from "../../../../src/tools/common/node_lines.ts";
 import {
-  awaitReplication,
-  replicationProblem,
-} from "../../../../src/tools/machine/replication.ts";
-import { ConnectError } from "../../../../src/base/connect_error.ts";
+  readyLines,
+  refusesAnnouncedAddress,
+} from "../../../../src/tools/machine/announcements.ts";
+import type { Directive } from "../../../../src/tools/machine/configuration.ts";
+import { replicationProblem } from "../../../../src/tools/machine/readiness.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
-import { FakeClock } from "./_support.ts";
+import { startIn } from "./_support.ts";
 
-function nodesWith(...directives: Directive[]) {
-  const folder = new ClusterFolder(new MemoryFiles(), "/c");
-  folder.configure(
-    { nodes: 2, replicas: 1, isInBackground: false, directives },
-    1,
-  );
-  return folder.nodes;
+function folderWith(...directives: Directive[]) {
+  return startIn(new MemoryFiles(), { nodes: 2, replicas: 1, directives });
 }
 
-/** The state for a node of a shard of two whose INFO has these fields. */
-function stateOf(fields: string, ...directives: Directive[]) {
-  const info = `cluster_shard_nodes:2 ${fields} `.replaceAll(" ", "\r\n");
-  return replicationProblem(nodesWith(...directives)[0], info)?.state;
+/** The problem of the master (0) or the replica (1) of a shard, whose INFO has these fields. */
+function problemOf(index: number, fields: string, flags = "slave") {
+  const lines = parseNodeLines(
+    `a :1@2 master - 0 0 1 connected 0-16383\nb :3@4 ${flags} a 0 0 1 connected\n`,
+  );
+  const info = new Info(`${fields} `.replaceAll(" ", "\r\n"));
+  return replicationProblem({ info, lines, self: lines[index] });
 }
 
 const ANNOUNCED = ["cluster-announce-ip", "10.0.0.1"] as const;
-const DOWN = "cluster_shard_nodes_in_sync:2 role:slave master_link_status:down";
 
 Deno.test("replication works only with connected replicas that are in sync", () => {
   const master = (inSync: number, connected: number) =>
-    `cluster_shard_nodes_in_sync:${inSync} role:master connected_slaves:${connected}`;
-  assert.equal(stateOf(master(2, 1)), undefined);
-  assert.equal(stateOf(master(2, 0)), "down");
-  assert.equal(stateOf(master(1, 1)), "down");
-  assert.equal(stateOf(`${master(1, 1)} slave0:state=send_bulk`), "syncing");
-  assert.equal(stateOf(DOWN.replace("down", "up")), undefined);
-  assert.equal(stateOf(DOWN), "down");
-  assert.equal(stateOf(`${DOWN} master_sync_in_progress:1`), "syncing");
+    `cluster_shard_nodes_in_sync:${inSync} connected_slaves:${connected}`;
+  assert.equal(problemOf(0, master(2, 1)), undefined);
+  assert.match(problemOf(0, master(2, 0)), /has 0 of its shard's 1/);
+  assert.match(problemOf(0, master(1, 1)), /has 0 of its shard's 1/);
+  assert.equal(problemOf(0, master(1, 0), "slave,fail"), undefined);
+  const link = "cluster_shard_nodes_in_sync:2 master_link_status";
+  assert.equal(problemOf(1, `${link}:up`), undefined);
+  assert.match(problemOf(1, `${link}:down`), /not connected/);
 });
 
 Deno.test("protected mode is blamed only where it refuses the announced address", () => {
-  assert.equal(stateOf(DOWN, ANNOUNCED), "refused");
-  assert.equal(stateOf(DOWN, ANNOUNCED, ["requirepass", "secret"]), "down");
-  assert.equal(stateOf(DOWN, ANNOUNCED, ["protected-mode", "no"]), "down");
-  assert.equal(stateOf(DOWN, ["cluster-announce-ip", "127.0.0.1"]), "down");
-});
-
-Deno.test("the wait for replication ends with a reason", async () => {
-  const clock = new FakeClock();
-  const parts = {
-    files: new MemoryFiles(),
-    clock,
-    sleep: () => clock.sleep(5000),
-    log: () => {},
-    connect: () => Promise.reject(new ConnectError("refused")),
-  };
-  assert.equal(
-    await awaitReplication(parts, nodesWith(), () => false),
-    "node1 is not responding",
-  );
+  const refuses = (...directives: Directive[]) =>
+    refusesAnnouncedAddress(folderWith(...directives).nodes[0].settings);
+  assert.equal(refuses(ANNOUNCED), true);
+  assert.equal(refuses(ANNOUNCED, ["requirepass", "secret"]), false);
+  assert.equal(refuses(ANNOUNCED, ["protected-mode", "no"]), false);
+  assert.equal(refuses(["cluster-announce-ip", "127.0.0.1"]), false);
 });
 
 Deno.test("a start names the direct ports, and warns of clients that are not served", () => {
   const after = (...directives: Directive[]) =>
-    readyLines(nodesWith(...directives)).slice(1).join("\n");
+    readyLines(folderWith(...directives)).slice(1).join("\n");
   assert.match(
     after(),
     /^To use all cores, .* port 21379, .*\nCluster-aware .* ports 11379 to 11380\.$/,

@@ -4,17 +4,19 @@ import { signedParts } from "../../../../src/base/certificate_names.ts";
 import { ListenError } from "../../../../src/base/listen_error.ts";
 import { DenoFiles } from "../../../../src/platform/deno/files.ts";
 import { readSecrets } from "../../../../src/tools/common/secret_file.ts";
-import { ClusterFolder } from "../../../../src/tools/machine/folder.ts";
 import {
   clientPassword,
   credentialsOf,
 } from "../../../../src/tools/machine/credentials.ts";
 import { MachineFolder } from "../../../../src/tools/machine/folder.ts";
-import { parseServe } from "../../../../src/tools/machine/options.ts";
+import { parseOptions } from "../../../../src/tools/machine/options.ts";
 import {
-  configure,
-  plannedFacts,
-} from "../../../../src/tools/machine/setup.ts";
+  installSecrets,
+  seal,
+  unseal,
+} from "../../../../src/tools/machine/secrets.ts";
+import { applySetup, planServe } from "../../../../src/tools/machine/setup.ts";
+import { startIn } from "./_support.ts";
 
 const SECRET = "s".repeat(32);
 const MACHINES = "--machines 10.0.0.1,10.0.0.2,10.0.0.3";
@@ -32,9 +34,18 @@ function newMachine() {
   };
   const parts = { files, network, folder, warn: (text) => warnings.push(text) };
   const serve = (line, secrets = [SECRET]) => {
-    const options = parseServe(`${line} --secret-file s`.split(" "), path);
-    configure(parts, options, plannedFacts(parts, options), secrets);
-    return folder.cluster.nodes[0].settings;
+    const options = parseOptions(
+      `serve ${line} --secret-file s`.split(" "),
+      path,
+    );
+    const setup = planServe(parts, folder, options, clientPassword(secrets[0]));
+    applySetup(
+      parts,
+      folder,
+      setup,
+      () => installSecrets(files, folder, secrets),
+    );
+    return folder.nodes[0].settings;
   };
   const remove = () => Deno.removeSync(path, { recursive: true });
   return { path, folder, warnings, serve, [Symbol.dispose]: remove };
@@ -62,7 +73,7 @@ Deno.test("the derived password yields to the operator's choice, and outlasts th
   Deno.writeTextFileSync(`${machine.path}/open.conf`, "protected-mode no\n");
   assert.deepEqual(passwords(`open.conf ${MACHINES}`), [null, null]);
   machine.serve(MACHINES);
-  machine.folder.change({ hasJoined: true });
+  machine.folder.change(() => ({ hasJoined: true }));
   assert.deepEqual(passwords(MACHINES, ["t".repeat(32)]), [derived, derived]);
   Deno.writeTextFileSync(`${machine.path}/own.conf`, "requirepass own\n");
   assert.deepEqual(passwords(`own.conf ${MACHINES}`), ["own", "own"]);
@@ -73,7 +84,7 @@ Deno.test("a machine that has joined keeps its address and its list", () => {
   using machine = newMachine();
   machine.serve("--machines 10.0.0.2,10.0.0.9");
   machine.serve(MACHINES);
-  machine.folder.change({ hasJoined: true });
+  machine.folder.change(() => ({ hasJoined: true }));
   const { clusterStore } = machine.serve("--machines 10.0.0.2,10.0.0.9");
   assert.match(clusterStore, /10.0.0.3/);
   assert.match(machine.warnings.join(), /count only on a new machine/);
@@ -95,23 +106,46 @@ Deno.test("a new list discards etcd's data only if the machine has never joined"
   serve("--machines 10.0.0.2,10.0.0.3");
   assert.equal(keepsData("--machines 10.0.0.3,10.0.0.2"), true);
   assert.equal(keepsData(MACHINES), false);
-  folder.change({ hasJoined: true });
+  folder.change(() => ({ hasJoined: true }));
   assert.equal(keepsData("--machines 10.0.0.2,10.0.0.9"), true);
 });
 
-Deno.test("start and serve refuse each other's directories", () => {
-  using served = newMachine();
-  served.serve(MACHINES);
+Deno.test("serve takes over the directory of start, which then refuses it", () => {
+  using machine = newMachine();
+  const { folder } = machine;
+  startIn(files, { nodes: 3, directives: [["maxmemory", "1gb"]] }, folder.path);
+  machine.serve(MACHINES);
+  const told = folder.nodes.map(({ settings }) => [
+    ...[settings.port, settings.clusterPort, settings.clusterSentinelPort],
+    ...[settings.maxmemory / 2 ** 30, settings.clusterAnnounceIp],
+  ]);
+  assert.deepEqual(
+    told,
+    [0, 1, 2].map((index) => [
+      ...[6379 + index, 16379 + index, 26379 + index, 1, "10.0.0.2"],
+    ]),
+  );
+  assert.deepEqual(folder.facts.plan.voters, ["10.0.0.2:6379"]);
   assert.throws(
-    () => served.folder.cluster.requireKind("start"),
+    () => startIn(files, {}, folder.path),
     /belongs to aikv-cluster serve/,
   );
-  using started = newMachine();
-  new ClusterFolder(files, started.folder.path).configure(
-    { directives: [] },
-    1,
-  );
-  assert.throws(() => started.serve(MACHINES), /belongs to aikv-cluster start/);
+});
+
+Deno.test("the plain port can be closed, and the others follow the TLS port", () => {
+  using machine = newMachine();
+  const line = `${MACHINES} --port 0 --tls-port 7000 --tls-replication yes`;
+  const { port, clusterPort, clusterSentinelPort } = machine.serve(line);
+  assert.deepEqual([port, clusterPort, clusterSentinelPort], [0, 17000, 27000]);
+  assert.equal(machine.folder.facts.own, "10.0.0.2:7000");
+});
+
+Deno.test("a new secret travels encrypted, and only the old one opens it", () => {
+  const [next, other] = ["n", "o"].map((letter) => letter.repeat(32));
+  const sealed = seal(SECRET, next);
+  assert(!atob(sealed).includes("nnnn"));
+  assert.equal(unseal([other, SECRET], sealed), next);
+  assert.throws(() => unseal([other], sealed), /with another one/);
 });
 
 Deno.test("a wrong command line is refused before anything is written", () => {
@@ -122,14 +156,16 @@ Deno.test("a wrong command line is refused before anything is written", () => {
     "--machines 10.0.0.2,10.0.0.2:6379": /listed twice/,
     "--machines 10.0.0.2,": /expects HOST:PORT/,
     "--machines 10.0.0.2,1.2.3.4.5": /not a valid host/,
-    "--machines 10.0.0.2,a,b,c,d,e,f,g": /at most 7/,
+    [`${MACHINES} --bind 127.0.0.1`]: /--bind must include 10.0.0.2/,
+    [`${MACHINES} --shards 2 --tls-port 6380`]: /at least 2 apart/,
+    "--machines 10.0.0.2,10.0.0.2:6380 --shards 2": /that far apart/,
     [`${MACHINES} --port 50000`]: /at most 45535/,
     [`${MACHINES} --replace 10.0.0.3`]: /cannot be in both/,
     [`${MACHINES} --cluster-store file:/x`]: /need etcd/,
     [`${MACHINES} --cluster-secret ${SECRET}`]: /from --secret-file/,
     [`${MACHINES} --daemonize yes`]: /stays in the foreground/,
     "--machines 10.0.0.2": /must list the other machines/,
-    [`${MACHINES} --tls-cluster yes`]: /cannot use tls-cluster/,
+    [`${MACHINES} --port 0`]: /requires --tls-port/,
     "--machine 10.0.0.2": /--machines/,
   };
   for (const [line, message] of Object.entries(refusals)) {

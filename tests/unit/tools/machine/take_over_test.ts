@@ -3,19 +3,17 @@ import { ConnectError } from "../../../../src/base/connect_error.ts";
 import { RespError } from "../../../../src/base/resp/client.ts";
 import { Server } from "../../../../src/tools/common/server.ts";
 import {
-  findRival,
+  askMachines,
   problemOf,
-} from "../../../../src/tools/machine/shard_member.ts";
+} from "../../../../src/tools/machine/joining.ts";
+import { isAlive } from "../../../../src/tools/machine/take_over.ts";
 
-const [OWN, OTHER] = ["10.0.0.1", "10.0.0.2"]
-  .map((host) => ({ host, port: 6379 }));
-
-/** The rival of a machine whose only other node is reached through `connect`. */
-function rivalAt(connect) {
+/** The answer of a machine that is reached through `connect`, if it counts as alive. */
+async function rivalAt(connect) {
   const login = { isTls: false, user: "node", password: "secret" };
   const at = (address) => new Server({ ...login, ...address }, connect, "");
-  const facts = { own: OWN, machines: [OWN, OTHER], leaving: [] };
-  return findRival({ connections: { at } }, facts);
+  const answers = await askMachines({ connections: { at } }, ["10.0.0.2:6379"]);
+  return answers.find(isAlive);
 }
 
 function refusing(command, text) {
