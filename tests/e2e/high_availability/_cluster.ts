@@ -10,7 +10,8 @@ import { ask, PORTS, startRelay } from "./_connection.ts";
 import { checkPlacement, parseNodes, shardsOf } from "./_placement.ts";
 import { manual, WAIT_MS } from "./_site.ts";
 
-const CHANGE_MS = 3 * WAIT_MS;
+/** A change may take this long on a busy computer, as long as it reports progress. */
+const CHANGE_MS = 10 * WAIT_MS;
 const TLS = "aikv-cluster/tls";
 /** A busy computer must not look like a lost machine, and copies are compared by their digests. */
 const OPTIONS = "--cluster-failover-timeout 2000 --enable-debug-command yes";
@@ -21,14 +22,18 @@ export function nodeLogin(secret) {
   return [NODE_USER, nodePassword(new TextEncoder().encode(secret))];
 }
 
-/** Repeats a check until it passes, and otherwise throws its last error. */
-export async function eventually(check, waitMs = WAIT_MS) {
-  const endMs = performance.now() + waitMs;
+/** Repeats a check until it passes. Throws its last error when a count of progress stands still. */
+export async function eventually(check, progress = () => 0) {
+  const startMs = performance.now();
+  let seen = { count: progress(), sinceMs: startMs };
   for (;; await sleep(500)) {
     try {
       return await check();
     } catch (error) {
-      if (performance.now() > endMs) throw error;
+      const [count, nowMs] = [progress(), performance.now()];
+      if (count !== seen.count) seen = { count, sinceMs: nowMs };
+      const isStalled = nowMs - seen.sinceMs > WAIT_MS;
+      if (isStalled || nowMs - startMs > CHANGE_MS) throw error;
     }
   }
 }
@@ -97,6 +102,13 @@ export class Cluster {
     }
   }
 
+  #patiently(check) {
+    const progress = () =>
+      this.members.flatMap(({ supervisor }) => supervisor.text.split("\n"))
+        .filter((line) => !/^(Still w|W)aiting/.test(line)).length;
+    return eventually(check, progress);
+  }
+
   /**
    * Runs a command, and runs it again if a fault of its own machine has ended it.
    * @param done the refusal that shows the first run to have succeeded
@@ -105,14 +117,19 @@ export class Cluster {
     const run = async () => {
       const program = machine.start(`exec bin/aikv-cluster ${words}`);
       this.running = { machine, program };
-      await program.exit(CHANGE_MS);
+      await this.#patiently(() =>
+        assert(program.code !== undefined, `${words} hangs:\n${program.text}`)
+      );
+      await program.read;
       this.running = undefined;
       return program;
     };
     let program = await run();
     if (program.code !== 0 && this.struck === machine) {
       await this.disturbance;
-      await machine.supervisor.says(/^Ready/m);
+      await this.#patiently(() =>
+        assert.match(machine.supervisor.text, /^Ready/m)
+      );
       program = await run();
       if (done?.test(program.text)) return;
     }
@@ -290,15 +307,16 @@ export class Cluster {
 
   /** Waits until the cluster is as it was told to be, and its former machines have stopped. */
   async converge() {
-    const ready = async () => {
-      for (const { supervisor } of this.members) {
-        await supervisor.says(/^Ready/m);
-        assert.equal(supervisor.code, undefined, supervisor.text);
+    const exited = () =>
+      this.members.find(({ supervisor }) => supervisor.code !== undefined);
+    await this.#patiently(async () => {
+      if (exited()) return;
+      for (const { address, supervisor } of this.members) {
+        assert(/^Ready/m.test(supervisor.text), `${address} is not ready`);
       }
-    };
-    await ready();
-    await eventually(() => this.#checkState(), CHANGE_MS);
-    await ready();
+      await this.#checkState();
+    });
+    assert(!exited(), `serve has exited:\n${exited()?.supervisor.text}`);
     this.#known = [...this.members];
     for (const machine of this.leaving.splice(0)) await this.#retire(machine);
   }

@@ -64,8 +64,8 @@ export class Program {
   }
 
   /** Waits for its exit code and all of its output. */
-  async exit(waitMs = WAIT_MS) {
-    await until("it exits", () => this.code !== undefined, waitMs)
+  async exit() {
+    await until("it exits", () => this.code !== undefined, WAIT_MS)
       .catch((error) => assert.fail(`${error.message}:\n${this.text}`));
     await this.read;
     return this.code;
