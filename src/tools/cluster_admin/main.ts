@@ -16,7 +16,11 @@ import { StoreError } from "../../cluster/metadata_store/store.ts";
 import { makeOpen } from "../common/connecting.ts";
 import { Screen, writerTo } from "../common/screen.ts";
 import { ServerError } from "../common/server.ts";
-import { ConfigurationError, FolderError } from "../machine/errors.ts";
+import {
+  ConfigurationError,
+  FolderError,
+  RemovedError,
+} from "../machine/errors.ts";
 import type { LocalCluster } from "../machine/local_cluster.ts";
 import type { Access } from "../machine/parts.ts";
 import { apply } from "./apply.ts";
@@ -70,6 +74,9 @@ export async function runCluster(
     // A line of progress may be standing there.
     if (!isLocal && columns() !== undefined) write("\r\x1b[K");
     writerTo(platform.writeStandardError)(`${message}\n`);
+    if (command === "serve" && error instanceof RemovedError) {
+      platform.exit(RemovedError.EXIT_CODE);
+    }
     isSuccess = false;
   }
   platform.exit(isSuccess ? EXIT_OK : EXIT_ENVIRONMENT);

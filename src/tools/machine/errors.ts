@@ -10,5 +10,11 @@ export class FolderError extends Error {
   override readonly name = "FolderError";
 }
 
+/** The cluster no longer has this machine, so starting it again is pointless. */
+export class RemovedError extends FolderError {
+  /** It tells a service manager so. */
+  static readonly EXIT_CODE = 3;
+}
+
 /** Another process is editing the folder, which takes a moment. */
 export class FolderBusyError extends FolderError {}

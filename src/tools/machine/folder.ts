@@ -18,7 +18,7 @@ import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { makeDurablePath, replaceFile } from "../../base/replace_file.ts";
 import { removeTree } from "../common/remove_tree.ts";
-import { FolderBusyError, FolderError } from "./errors.ts";
+import { FolderBusyError, FolderError, RemovedError } from "./errors.ts";
 import { type Facts, factsOf, FORMAT, parseObject } from "./facts.ts";
 import { type LocalNode, NodeFiles, PRIVATE } from "./node_files.ts";
 import { numbersOn } from "./plan.ts";
@@ -124,9 +124,9 @@ export class MachineFolder {
     return `This machine was removed or replaced, and its data are out of date. To add it again, start it with an empty directory instead of ${this.path}.`;
   }
 
-  /** Throws {@linkcode FolderError} if the plan no longer has this machine. */
+  /** Throws {@linkcode RemovedError} if the plan no longer has this machine. */
   requireMember(): void {
-    if (this.numbers.length === 0) throw new FolderError(this.removedLine);
+    if (this.numbers.length === 0) throw new RemovedError(this.removedLine);
   }
 
   /** Throws {@linkcode FolderError} if its supervisor could not read what this user writes. */

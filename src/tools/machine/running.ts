@@ -90,6 +90,7 @@ async function supervise(
   const failure = await machine.run();
   if (failure !== undefined) {
     record(failure);
+    folder.requireMember();
     throw new AdminError(failure);
   }
   log(own === LOCAL ? "All nodes have stopped." : "This machine has stopped.");

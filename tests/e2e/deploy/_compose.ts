@@ -52,16 +52,20 @@ export async function renderProject(
     { cwd: repositoryRoot, env },
   );
   assert(success, text);
-  return JSON.parse(stdout);
+  // It is printed as a Compose file, in which a dollar sign is doubled.
+  return JSON.parse(stdout.replaceAll("$$", "$"));
 }
 
-/** Renders the `docker-compose.yml` of the earlier release, with that release's image. */
-export async function renderEarlier(env: Variables = {}): Promise<Project> {
+/** Renders a file of the earlier release, with that release's image. */
+export async function renderEarlier(
+  env: Variables = {},
+  file = "docker-compose.yml",
+): Promise<Project> {
   const checkout = earlierRelease() ?? repositoryRoot;
   const project = await renderProject(
     [],
     env,
-    `${checkout}/docker-compose.yml`,
+    `${checkout}/${file}`,
   );
   for (const [name, service] of Object.entries(project.services)) {
     if (service.image !== "aikv") continue;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { repositoryRoot } from "../../_support/mod.ts";
+import { renderProject } from "../../e2e/deploy/_compose.ts";
 import { programTest } from "./_programs.ts";
 
 programTest(
@@ -30,5 +31,24 @@ programTest(
     // There is no password.
     assert.deepEqual(ports.filter((port) => port.host_ip !== "127.0.0.1"), []);
     assert.equal(new Set(ports.map((port) => port.published)).size, 9);
+  },
+);
+
+programTest(
+  ["docker-compose"],
+  "AIKV_SHARDS gives the machines their number of shards",
+  async () => {
+    const commandWith = async (AIKV_SHARDS: string) => {
+      const { services } = await renderProject([], {
+        AIKV_SHARDS,
+        AIKV_PASSWORD: "a",
+        AIKV_CLUSTER_SECRET: "b",
+      }, "deploy/docker/high-availability.yml");
+      return services.one.command!;
+    };
+    assert.deepEqual(await commandWith("4"), [
+      ...await commandWith(""),
+      ...["--shards", "4"],
+    ]);
   },
 );

@@ -120,18 +120,20 @@ programTest(
 
 programTest(
   ["systemd-analyze"],
-  "systemd understands the unit",
+  "systemd understands the units",
   () =>
     withDirectory(async (directory) => {
-      const unit = await Deno.readTextFile(
-        `${repositoryRoot}deploy/systemd/aikv.service`,
-      );
-      const path = `${directory}/aikv.service`;
-      // The program need not be installed.
-      await Deno.writeTextFile(
-        path,
-        unit.replace("ExecStart=/usr/bin/aikv-server", "ExecStart=/bin/true"),
-      );
-      assert.equal(await command("systemd-analyze", "verify", path), "");
+      for (const name of ["aikv.service", "aikv-cluster.service"]) {
+        const unit = await Deno.readTextFile(
+          `${repositoryRoot}deploy/systemd/${name}`,
+        );
+        const path = `${directory}/${name}`;
+        // The program need not be installed.
+        await Deno.writeTextFile(
+          path,
+          unit.replace(/^ExecStart=\S+/m, "ExecStart=/bin/true"),
+        );
+        assert.equal(await command("systemd-analyze", "verify", path), "");
+      }
     }),
 );
