@@ -90,9 +90,7 @@ class ChangeWork {
 
   async run(): Promise<void> {
     await this.#look();
-    if (this.#change.isTakeOver) {
-      await promoteSurvivors(this.#parts, this.#view);
-    }
+    await this.#restoreMasters();
     if (this.#change.placement === undefined) await this.#decide();
     if (this.#change.placement!.isDraining) await this.#drain();
     await this.#copy();
@@ -167,6 +165,32 @@ class ChangeWork {
         isFailed && gone.some((line) => line.id === id),
       ...goal,
     });
+  }
+
+  /**
+   * A shard of three elects no master while two are down. Without the gone replicas, its last
+   * node is elected if it has every acknowledged write, and otherwise needs the operator's consent.
+   */
+  async #restoreMasters(): Promise<void> {
+    const { isTakeOver, acceptsDataLoss } = this.#change;
+    const view = this.#view;
+    if (isTakeOver) {
+      return await promoteSurvivors(this.#parts, view, this.#serving);
+    }
+    const orphaned = this.#serving.filter(({ master, nodes }) =>
+      this.#isGone(master) &&
+      nodes.every((line) => this.#isGone(line) || view.reportOf(line))
+    );
+    for (const { nodes } of orphaned) {
+      const [survivor] = view.reportsOf(nodes);
+      const gone = nodes.slice(1).find((line) => this.#isGone(line));
+      if (survivor === undefined || gone === undefined) continue;
+      this.#lease.say(`Removing ${view.nameOf(gone)} from the cluster.`);
+      await this.#parts.connections.at(survivor.address)
+        .call("CLUSTER", "FORGET", gone.id);
+      throw new AdminError(`${survivor.name} has not been elected yet`);
+    }
+    if (acceptsDataLoss) await promoteSurvivors(this.#parts, view, orphaned);
   }
 
   async #decide(): Promise<void> {

@@ -11,6 +11,7 @@ import {
   isReport,
   type ProbeFailure,
   type Report,
+  type Shard,
 } from "../cluster_admin/survey.ts";
 import { ignoreServerError } from "../common/server.ts";
 import {
@@ -195,19 +196,21 @@ export async function continueTakeOver(parts: MachineParts): Promise<void> {
   folder.change(() => ({ lost: undefined }));
 }
 
-/** Resolves when each shard that has a node left is led without the others; rejects to be called again. */
+/** Resolves when each of the shards that has a node left is led without the others; rejects to be called again. */
 export async function promoteSurvivors(
   { connections }: AdminParts,
   view: ClusterView,
+  shards: readonly Shard[],
 ): Promise<void> {
   let waiting: Report | undefined;
-  for (const { nodes, slotCount } of view.shards) {
+  for (const { nodes } of shards) {
     const reports = view.reportsOf(nodes);
     const best = bestCopy(reports);
-    if (slotCount === 0 || best === undefined) continue;
+    if (best === undefined) continue;
     const { info, address } = best;
     const isLed = info.get("role") === "master" &&
       info.get("cluster_shard_problem") === "" &&
+      info.number("cluster_shard_min_in_sync") <= reports.length &&
       info.number("cluster_shard_nodes_in_sync") <= reports.length;
     if (isLed) continue;
     waiting = best;
