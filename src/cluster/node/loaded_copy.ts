@@ -63,3 +63,13 @@ export function identifiedCopy(
   }
   return undefined;
 }
+
+/** Whether any database has a key. */
+export function hasKeys(
+  keyspace: { readonly databases: number; size(db: number): number },
+): boolean {
+  for (let db = 0; db < keyspace.databases; db++) {
+    if (keyspace.size(db) > 0) return true;
+  }
+  return false;
+}

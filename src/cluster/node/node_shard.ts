@@ -25,7 +25,7 @@ import type { MasterAddress } from "../../replication/protocol/mod.ts";
 import type { BusyNode } from "../bus/node/busy_nodes.ts";
 import { ServiceHold } from "./service_hold.ts";
 import { ShardFile, type ShardNotes } from "./shard_file.ts";
-import { identifiedCopy, notedCopy } from "./loaded_copy.ts";
+import { hasKeys, identifiedCopy, notedCopy } from "./loaded_copy.ts";
 import { NOBODY, ShardRunner } from "./shard_runner.ts";
 import { ShardChannel } from "./shard_channel.ts";
 import type { Server } from "../../server/server.ts";
@@ -567,6 +567,7 @@ export class NodeShard {
   /** Data that the server has loaded. */
   #foundAtStart(notes: ShardNotes | undefined): FoundCopy | undefined {
     const { directed, stream } = this.#replication;
+    const { keyspace } = this.#server;
     const { me, myShard } = this.#tracker.view;
     const { offset, isRepaired } = directed;
     const loaded = { id: stream.id, offset, isRepaired };
@@ -575,14 +576,14 @@ export class NodeShard {
     const found = (notes && notedCopy(notes, loaded)) ??
       identifiedCopy(myShard.id, epoch, loaded);
     if (found === undefined || (offset === 0 && this.#hasData())) {
-      if (this.#hasKeys()) {
+      if (hasKeys(keyspace)) {
         this.#warnOfLoadedData("is not this node's copy of its shard");
       }
       return this.#foreignCopy();
     }
     directed.skipIdle(found.offset);
     if (
-      this.#hasKeys() && !isRepaired && found.offset < (notes?.endOffset ?? 0)
+      hasKeys(keyspace) && !isRepaired && found.offset < (notes?.endOffset ?? 0)
     ) {
       this.#warnOfLoadedData(
         "is older than what this node had when it stopped",
@@ -613,16 +614,9 @@ export class NodeShard {
 
   /** Function libraries and the ledger are replicated too, and outlast FLUSHALL and CLUSTER RESET. */
   #hasData(): boolean {
-    return this.#hasKeys() || this.#server.get(Scripting).libraries.count > 0 ||
+    return hasKeys(this.#server.keyspace) ||
+      this.#server.get(Scripting).libraries.count > 0 ||
       !this.#server.get(Storage).ledger.isEmpty;
-  }
-
-  #hasKeys(): boolean {
-    const { keyspace } = this.#server;
-    for (let db = 0; db < keyspace.databases; db++) {
-      if (keyspace.size(db) > 0) return true;
-    }
-    return false;
   }
 
   #write(endOffset?: number): void {
