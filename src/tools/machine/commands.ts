@@ -1,6 +1,5 @@
 /** The commands that edit a cluster's plan, and follow the supervisors as they carry it out. */
 
-import { toText } from "../../base/byte_string.ts";
 import { UsageError } from "../../base/tool_options.ts";
 import { StoreError } from "../../cluster/metadata_store/store.ts";
 import { discoverCluster } from "../cluster_admin/discovery.ts";
@@ -23,7 +22,7 @@ import {
   withRequest,
 } from "./plan.ts";
 import { PlanStore } from "./plan_store.ts";
-import { fingerprintOf, seal } from "./secrets.ts";
+import { fingerprintOf, heldSecrets, seal } from "./secrets.ts";
 import { checkRoom } from "./setup.ts";
 import { requestTakeOver } from "./take_over.ts";
 
@@ -169,7 +168,7 @@ const rotateSecret: Command = async ({ parts, local, plans, options }) => {
   }
   const path = options.required("secret-file");
   const [next] = readSecrets(parts.files, path, SECRET_LENGTH_MIN, 1);
-  const present = toText(local.nodes[0].settings.clusterSecret!);
+  const [present] = heldSecrets(local.folder);
   const sealed = seal(present, next);
   return [
     await roll(plans, { sealed, fingerprint: fingerprintOf(next) }),

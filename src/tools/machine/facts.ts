@@ -22,7 +22,7 @@ export interface Facts {
   /** The newest version that it has seen. Before it has joined, the cluster that it would found. */
   readonly plan: Plan;
   readonly hasJoined: boolean;
-  /** Further machines at which it looks for the cluster. */
+  /** Until it has joined, further machines at which it looks. Later they may belong to another cluster. */
   readonly contacts: readonly MachineName[];
   /** The values of `--shards` and `--replicas` with which it has joined. */
   readonly size?: string;

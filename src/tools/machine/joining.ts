@@ -117,7 +117,12 @@ export async function join(parts: MachineParts): Promise<void> {
   await etcd?.follow();
   if (stored !== undefined) await adoptSettings(parts, local, stored, member);
   const plan = await plans.update((plan) => admitted(plan, own, replaces));
-  folder.change(() => ({ plan, hasJoined: true, replaces: undefined }));
+  folder.change(() => ({
+    plan,
+    hasJoined: true,
+    contacts: [],
+    replaces: undefined,
+  }));
 }
 
 /** A machine that the plan has already was started with the others, or has lost its disk. */

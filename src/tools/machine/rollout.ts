@@ -9,7 +9,6 @@
  *     3       new
  */
 
-import { toText } from "../../base/byte_string.ts";
 import { settledView } from "../cluster_admin/discovery.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
 import { reconcile } from "../cluster_admin/reconcile.ts";
@@ -31,7 +30,12 @@ import {
   withProgress,
   withRequest,
 } from "./plan.ts";
-import { fingerprintOf, installSecrets, unseal } from "./secrets.ts";
+import {
+  fingerprintOf,
+  heldSecrets,
+  installSecrets,
+  unseal,
+} from "./secrets.ts";
 
 const SECRET_ROUNDS = [
   "accepts both secrets",
@@ -136,9 +140,7 @@ async function changeSecret(
 ): Promise<void> {
   const { host, folder, nodes, etcd } = parts;
   const { round, secret } = rollout;
-  const { clusterSecret, clusterSecretAlternate } = folder.nodes[0].settings;
-  const held = [clusterSecret, clusterSecretAlternate]
-    .flatMap((one) => one ? [toText(one)] : []);
+  const held = heldSecrets(folder);
   const isNext = (one: string): boolean =>
     fingerprintOf(one) === secret!.fingerprint;
   const next = held.find(isNext) ?? unseal(held, secret!.sealed);

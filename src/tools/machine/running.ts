@@ -17,7 +17,7 @@ import { type CommandParts, waitingLine } from "./parts.ts";
 import { LOCAL } from "./plan.ts";
 import { PlanStore } from "./plan_store.ts";
 import { Readiness } from "./readiness.ts";
-import { fingerprintOf, installSecrets } from "./secrets.ts";
+import { installSecrets, rotatedSecrets } from "./secrets.ts";
 import { applySetup, planServe, planStart, withNodes } from "./setup.ts";
 
 const POLL_MS = 100;
@@ -53,17 +53,14 @@ export async function serve(
     throw new FolderError(`The machine in ${folder.path} is already running.`);
   }
   await endOrphans(parts, folder);
-  // A rotation cannot change the operator's file.
-  const { secrets } = setup.facts;
-  const isSuperseded = secrets !== undefined &&
-    given.every((secret) => secrets.known.includes(fingerprintOf(secret)));
-  const current = isSuperseded ? secrets.current : given;
-  if (!current.includes(given[0])) {
+  const secrets = rotatedSecrets(folder, setup.facts, given);
+  const current = secrets?.current ?? given;
+  if (!current.includes(given[0]) && !setup.facts.plan.rollout) {
     warn(
       `The secret was rotated, and ${folder.path} has the new one. Put that into ${options.secretFile}, in case this directory is lost.`,
     );
   }
-  const facts = { ...setup.facts, secrets: isSuperseded ? secrets : undefined };
+  const facts = { ...setup.facts, secrets };
   const prepare = () => installSecrets(files, folder, current);
   applySetup(parts, folder, { ...setup, facts }, prepare);
   await supervise(parts, folder);

@@ -2,7 +2,7 @@
 
 import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv, hkdfSync } from "node:crypto";
-import { fromText } from "../../base/byte_string.ts";
+import { fromText, toText } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { hmacSha256Hex } from "../../base/sha256.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
@@ -10,6 +10,7 @@ import { addressOfMachine } from "./addresses.ts";
 import { writeCredentials } from "./certificates.ts";
 import type { Directive } from "./configuration.ts";
 import { credentialsOf } from "./credentials.ts";
+import type { Facts } from "./facts.ts";
 import type { MachineFolder } from "./folder.ts";
 import { storeOf } from "./plan_store.ts";
 
@@ -58,6 +59,26 @@ export function unseal(secrets: readonly string[], sealed: string): string {
     }
   }
   throw new AdminError("the new secret was sent by a machine with another one");
+}
+
+/** The secrets that a machine's nodes have. */
+export function heldSecrets(folder: MachineFolder): string[] {
+  const { clusterSecret, clusterSecretAlternate } = folder.nodes[0].settings;
+  return [clusterSecret, clusterSecretAlternate]
+    .flatMap((one) => one ? [toText(one)] : []);
+}
+
+/** What supersedes the operator's file, which a rotation cannot change; undefined if the file counts. */
+export function rotatedSecrets(
+  folder: MachineFolder,
+  { secrets, plan }: Facts,
+  given: readonly string[],
+): Facts["secrets"] {
+  const fingerprints = given.map(fingerprintOf);
+  if (fingerprints.every((one) => secrets?.known.includes(one))) return secrets;
+  // The file already has the secret of a rotation that has yet to reach this machine.
+  if (fingerprints[0] !== plan.rollout?.secret?.fingerprint) return undefined;
+  return { current: heldSecrets(folder), known: secrets?.known ?? [] };
 }
 
 /** Writes the certificates, and returns the directives with which nodes take them and the secrets. */

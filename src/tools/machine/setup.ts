@@ -283,7 +283,7 @@ function newFacts(
     retired: rename(local.plan.retired),
     discarded: rename(local.plan.discarded),
   };
-  return { own, hasEtcd, plan, contacts, size, hasJoined: true };
+  return { own, hasEtcd, plan, size, contacts: [], hasJoined: true };
 }
 
 /** A unit keeps its command line while the cluster changes, so that may be out of date. */
@@ -309,8 +309,8 @@ function joinedFacts(
       `The cluster in ${folder.path} runs its own etcd: remove cluster-store.`,
     );
   }
-  const contacts = machinesOf(options, "machines", port);
-  const isStale = without(contacts, plan.machines).length > 0 ||
+  const listed = machinesOf(options, "machines", port);
+  const isStale = without(listed, plan.machines).length > 0 ||
     machinesOf(options, "replace", port)
       .some((one) => one !== own && plan.machines.includes(one));
   if (isStale) {
@@ -325,7 +325,7 @@ function joinedFacts(
       "--shards and --replicas count only for a new cluster. Change them with aikv-cluster resize.",
     );
   }
-  return { ...saved, contacts };
+  return saved;
 }
 
 /**
