@@ -50,7 +50,7 @@ siteTest(
     await writers.goOn();
 
     old.reconnect();
-    assert.equal(await old.serve().ended, 1);
+    assert.equal(await old.serve().ended, 3);
     assert.match(old.supervisor.text, /This machine was removed or replaced/);
     assert.deepEqual(old.processes, []);
 

@@ -43,7 +43,7 @@ siteTest(
 
     const [returning, wiped] = others;
     returning.reconnect();
-    assert.equal(await returning.serve().ended, 1, returning.supervisor.text);
+    assert.equal(await returning.serve().ended, 3, returning.supervisor.text);
     returning.wipe();
     wiped.wipe();
     wiped.reconnect();

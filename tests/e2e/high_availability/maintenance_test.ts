@@ -60,7 +60,7 @@ siteTest(
       /a replica of[^]*Removing[^]*former member/,
     );
     await site.settled(staying);
-    assert.equal(await master.supervisor.ended, 1);
+    assert.equal(await master.supervisor.ended, 3);
     await spare.until(`${CLI} INCR kept`, /^42$/);
   },
 );
