@@ -12,6 +12,8 @@ import { manual, WAIT_MS } from "./_site.ts";
 
 /** A change may take this long on a busy computer, as long as it reports progress. */
 const CHANGE_MS = 10 * WAIT_MS;
+/** The exit code of `serve` on a machine that is no longer in the cluster. */
+const REMOVED_CODE = 3;
 const TLS = "aikv-cluster/tls";
 /** A busy computer must not look like a lost machine, and copies are compared by their digests. */
 const OPTIONS = "--cluster-failover-timeout 2000 --enable-debug-command yes";
@@ -323,6 +325,8 @@ export class Cluster {
 
   async #retire(machine) {
     await machine.supervisor.exit();
+    const { code, text } = machine.supervisor;
+    assert.equal(code, REMOVED_CODE, text);
     await eventually(() => assert.deepEqual(machine.processes, []));
     machine.wipe();
   }
@@ -331,8 +335,10 @@ export class Cluster {
   async recycle(returns = () => true) {
     for (const machine of this.#dead.splice(0)) {
       machine.reconnect();
-      if (returns()) machine.serve();
-      await this.#retire(machine);
+      if (returns()) {
+        machine.serve();
+        await this.#retire(machine);
+      } else machine.wipe();
     }
   }
 

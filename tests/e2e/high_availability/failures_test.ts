@@ -58,6 +58,9 @@ siteTest(
     await one.lose();
     await writers.goOn();
     await writers.verify(spare);
-    await spare.until(`${CLI} CLUSTER INFO`, /cluster_known_nodes:3\s/);
+    await spare.until(
+      `${CLI} -p 11379 CLUSTER INFO`,
+      /cluster_known_nodes:3\s/,
+    );
   },
 );
