@@ -149,10 +149,11 @@ export const SOAK: Readonly<Record<string, string>> = {
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":
     "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
-  "e2e/high_availability/growth_lsm":
-    "repeats the life of six machines, which growth runs in CI, on the other engine",
+  "e2e/high_availability/growth":
+    "moves and restarts twelve nodes on six machines; safety and upgrade grow a cluster in CI",
+  "e2e/high_availability/growth_lsm": "repeats growth on the other engine",
   "e2e/high_availability/operator":
-    "operates six machines for minutes per seed; growth and safety run its operations in CI",
+    "operates six machines for minutes per seed; tests/operator simulates the nodes in CI",
   "e2e/high_availability/maintenance":
     "restarts three machines a dozen times; failures and last_machine run them in CI",
   "e2e/full_heap": "fills real heaps of 4 GiB",
@@ -181,7 +182,7 @@ export const SOAK: Readonly<Record<string, string>> = {
 /** The longest jobs, in the order in which they start before all others. */
 export const LONGEST: readonly string[] = [
   "e2e/library",
-  "e2e/high_availability/growth",
+  "e2e/high_availability/safety",
   "e2e/high_availability/last_machine",
   "e2e/high_availability/failures",
   "unit/types/suite/",

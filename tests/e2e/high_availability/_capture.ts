@@ -3,7 +3,18 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { until } from "../../_support/contents.ts";
-import { Program, WAIT_MS } from "./_site.ts";
+import { USER_PASSWORD, VALUE_MARK } from "./_application.ts";
+import { nodeLogin } from "./_cluster.ts";
+import { PORTS } from "./_connection.ts";
+import { PASSWORD, Program, WAIT_MS } from "./_site.ts";
+
+/** A machine has at most this many nodes here, at consecutive ports. */
+const NODES_MAX = 10;
+
+function isBetweenMachines(port) {
+  return port === PORTS.etcd || port === PORTS.etcdPeers ||
+    (port >= PORTS.nodes && port < PORTS.nodes + NODES_MAX);
+}
 
 export class Capture {
   #site;
@@ -30,8 +41,21 @@ export class Capture {
     return Buffer.from(Deno.readFileSync(this.#path).buffer);
   }
 
-  /** Ends it, and fails if it shows any of the texts. A text sent in the clear proves that it would. */
-  async assertHides(texts, [sender, receiver]) {
+  /** Ends it, and fails if it shows a value, a password, one of the texts, or a port for clients. */
+  async assertPrivate({ secrets, members }, texts = []) {
+    const logins = secrets.flatMap((one) => [one, ...nodeLogin(one)]);
+    await this.#assertHides(
+      [VALUE_MARK, PASSWORD, USER_PASSWORD, ...logins, ...texts],
+      members,
+    );
+    const others = (await this.#ports()).filter((one) =>
+      !isBetweenMachines(one)
+    );
+    assert.deepEqual(others, [PORTS.clients], "only the control value's port");
+  }
+
+  /** A text sent in the clear proves that the capture would show the others. */
+  async #assertHides(texts, [sender, receiver]) {
     const control = "a-control-value-in-clear-text";
     await sender.run(`redis-cli -h ${receiver.address} ECHO ${control}`);
     await until(
@@ -50,7 +74,7 @@ export class Capture {
   }
 
   /** The port of each connection that was attempted, in order. */
-  async ports() {
+  async #ports() {
     const { text } = await this.#site.applications
       .run(`tcpdump -n -q -r ${this.#path} 'tcp[tcpflags] == tcp-syn'`);
     return text.match(/(?<=> [\d.]+\.)\d+(?=:)/g).map(Number);

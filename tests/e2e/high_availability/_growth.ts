@@ -1,21 +1,11 @@
 /** The life of a cluster of `serve`, under writes and a capture. */
 
-import assert from "node:assert/strict";
 import { SeededRandom, testSeed } from "../../_support/mod.ts";
-import { Application, USER_PASSWORD, VALUE_MARK } from "./_application.ts";
+import { Application } from "./_application.ts";
 import { Capture } from "./_capture.ts";
-import { Cluster, nodeLogin } from "./_cluster.ts";
-import { PORTS } from "./_connection.ts";
-import { PASSWORD, siteTest } from "./_site.ts";
+import { Cluster } from "./_cluster.ts";
+import { siteTest } from "./_site.ts";
 import { Writers } from "./_writers.ts";
-
-/** A machine has at most this many nodes here, at consecutive ports. */
-const NODES_MAX = 10;
-
-function isBetweenMachines(port) {
-  return port === PORTS.etcd || port === PORTS.etcdPeers ||
-    (port >= PORTS.nodes && port < PORTS.nodes + NODES_MAX);
-}
 
 function stepsOf(cluster) {
   const { first: [one, two, three], spares } = cluster.site;
@@ -57,15 +47,7 @@ async function live(site, engine) {
     await application.check();
     console.log(`${name}: ${Math.round(performance.now() - startMs)} ms`);
   }
-  const logins = cluster.secrets.flatMap((one) => [one, ...nodeLogin(one)]);
-  await capture.assertHides(
-    [VALUE_MARK, PASSWORD, USER_PASSWORD, ...libraries, ...logins],
-    cluster.members,
-  );
-  const others = (await capture.ports()).filter((one) =>
-    !isBetweenMachines(one)
-  );
-  assert.deepEqual(others, [PORTS.clients], "only the control value's port");
+  await capture.assertPrivate(cluster, libraries);
 }
 
 export function growthTest(engine) {

@@ -56,9 +56,8 @@ siteTest(
     assert.equal(await spare.supervisor.ended, 1);
     assert.match(spare.supervisor.text, /is not this machine/);
     spare.wipe();
-    await spare.serve(command).says(
-      /a replica of[^]*Removing[^]*former member/,
-    );
+    await spare.serve(command).says(/a replica of[^]*Removing/);
+    await spare.supervisor.says(/votes in etcd[^]*former member/);
     await site.settled(staying);
     assert.equal(await master.supervisor.ended, 3);
     await spare.until(`${CLI} INCR kept`, /^42$/);

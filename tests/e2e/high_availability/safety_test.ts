@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { writeTlsFiles } from "../../_support/certificates.ts";
 import { SeededRandom, testSeed } from "../../_support/mod.ts";
 import { Application } from "./_application.ts";
+import { Capture } from "./_capture.ts";
 import { Cluster, eventually } from "./_cluster.ts";
 import { PORTS } from "./_connection.ts";
 import { shardsOf } from "./_placement.ts";
@@ -95,10 +96,11 @@ siteTest([], "a cluster whose plain port is closed grows", async (site) => {
 });
 
 siteTest(
-  ["etcdctl"],
-  "a resize goes on after its command and all supervisors were killed",
+  ["etcdctl", "tcpdump"],
+  "a resize is encrypted, and goes on after its command and all supervisors were killed",
   async (site) => {
     const { first } = site;
+    await using capture = await Capture.start(site);
     const cluster = new Cluster(site);
     const random = new SeededRandom(testSeed());
     await using application = new Application(cluster, random);
@@ -120,5 +122,6 @@ siteTest(
     cluster.hasFailedOver = true;
     await cluster.converge();
     await application.check();
+    await capture.assertPrivate(cluster);
   },
 );
