@@ -6,11 +6,8 @@ const MACHINES_MIN = 3;
 const NODES_MAX = 12;
 const SHARDS_MAX = 4;
 
-/**
- * Returns the actions by name. `isPossible` says whether one may begin now, and `losesMachine`
- * that the cluster is a machine short while it runs.
- */
-export function actionsOf(cluster, application, random, note) {
+/** Returns functions that choose a machine, and note the choice. */
+function choicesOf(cluster, random, note) {
   const anyMember = (but) =>
     random.pick(cluster.members.filter((one) => one !== but));
   const noted = (role, machine) => {
@@ -24,10 +21,11 @@ export function actionsOf(cluster, application, random, note) {
     await machine.lose();
     return machine;
   };
-  const hasSpare = () => cluster.spares.length > 0;
-  const canShrink = () => cluster.members.length > MACHINES_MIN;
-  // With fewer copies, an acknowledged write may be on one disk only.
-  const isRedundant = () => cluster.replicaCount >= 2;
+  return { anyMember, noted, at, spare, lost };
+}
+
+function resizing(cluster, random, note) {
+  const { at } = choicesOf(cluster, random, note);
   const resize = (shardCount, replicaCount) => {
     note(`shards ${shardCount}, replicas ${replicaCount ?? "as before"}`);
     return cluster.resize(at(), shardCount, replicaCount);
@@ -35,7 +33,6 @@ export function actionsOf(cluster, application, random, note) {
   const shardsMax = (replicaCount) =>
     Math.min(SHARDS_MAX, Math.floor(NODES_MAX / (1 + replicaCount)));
   return {
-    "nothing": { act() {} },
     "more shards": {
       isPossible: () => cluster.shardCount < shardsMax(cluster.replicaCount),
       act: () =>
@@ -58,6 +55,20 @@ export function actionsOf(cluster, application, random, note) {
         return resize(random.integer(1, shardsMax(count)), count);
       },
     },
+  };
+}
+
+function membership(cluster, random, note) {
+  const { anyMember, noted, at, spare, lost } = choicesOf(
+    cluster,
+    random,
+    note,
+  );
+  const hasSpare = () => cluster.spares.length > 0;
+  const canShrink = () => cluster.members.length > MACHINES_MIN;
+  // With fewer copies, an acknowledged write may be on one disk only.
+  const isRedundant = () => cluster.replicaCount >= 2;
+  return {
     "join": {
       isPossible: hasSpare,
       act() {
@@ -95,6 +106,19 @@ export function actionsOf(cluster, application, random, note) {
       isPossible: isRedundant,
       act: () => cluster.wipe(noted("wiping", anyMember())),
     },
+  };
+}
+
+/**
+ * Returns the actions by name. `isPossible` says whether one may begin now, and `losesMachine`
+ * that the cluster is a machine short while it runs.
+ */
+export function actionsOf(cluster, application, random, note) {
+  const { at, spare } = choicesOf(cluster, random, note);
+  return {
+    "nothing": { act() {} },
+    ...resizing(cluster, random, note),
+    ...membership(cluster, random, note),
     "restart": { act: () => cluster.restart(at()) },
     "rotate-secret": {
       async act() {
