@@ -78,6 +78,25 @@ export class EtcdMember {
     });
   }
 
+  /**
+   * Resolves to whether the others have founded etcd with another list than this machine's. Its
+   * member then has another cluster ID and has never voted there, so it is discarded.
+   */
+  async discardStray(): Promise<boolean> {
+    const folder = this.#folder;
+    const { own, plan } = folder.facts;
+    using admin = new EtcdAdmin(this.#host, folder);
+    const members = await admin.members();
+    const machines = members.map(({ machine }) => machine);
+    if (machines.sort().join() === plan.voters.join()) return false;
+    if (members.some((one) => one.machine === own && one.hasStarted)) {
+      return true;
+    }
+    await this.#stop();
+    folder.removeEtcdData();
+    return true;
+  }
+
   /** Starts or stops the member as etcd's list says. Resolves to whether it has to be added. */
   async follow(): Promise<boolean> {
     const folder = this.#folder;

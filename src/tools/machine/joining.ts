@@ -107,6 +107,10 @@ export async function join(parts: MachineParts): Promise<void> {
     }
     throw await storeProblem(parts, stored);
   }
+  const hasOtherList = await etcd?.discardStray();
+  if (stored === undefined && hasOtherList) {
+    throw new AdminError("the other machines have not founded the cluster yet");
+  }
   if (stored === undefined) requireNew(others);
   // An external etcd is no proof that this machine has the secret.
   else if (!others.some(isReport)) requireNew(others);
@@ -114,7 +118,6 @@ export async function join(parts: MachineParts): Promise<void> {
   if (isNew && stored.rollout?.secret) {
     throw new AdminError("the cluster's secret is being changed");
   }
-  await etcd?.follow();
   if (stored !== undefined) await adoptSettings(parts, local, stored, member);
   const plan = await plans.update((plan) => admitted(plan, own, replaces));
   folder.change(() => ({

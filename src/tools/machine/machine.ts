@@ -32,10 +32,12 @@ import { Readiness } from "./readiness.ts";
 import { takeTurn } from "./rollout.ts";
 import { continueTakeOver } from "./take_over.ts";
 
-const BUSY_MS = 200;
+const BUSY_MS = 300;
 /** A machine at rest looks at the plan so often. */
 const IDLE_MS = 2000;
 const MAINTENANCE_MS = 15_000;
+/** During a change, it looks at etcd's members so often. */
+const MEMBERS_MS = 1500;
 /** A shorter wait is not worth a line. */
 const QUIET_MS = 3000;
 /** A machine that starts has this long to learn that it was removed, before its nodes run. */
@@ -52,6 +54,7 @@ export class Machine {
   #logged: Plan;
   #progressMs: number;
   #maintainedMs = -Infinity;
+  #followedMs = -Infinity;
   /** Undefined while all nodes are known to be ready. */
   #readiness: Readiness | undefined = undefined;
   #announced: "nothing" | "ready" | "broken" = "nothing";
@@ -259,7 +262,9 @@ export class Machine {
     const { host, etcd, plans } = this.#parts;
     const nowMs = host.clock.monotonicMs();
     const isDue = nowMs - this.#maintainedMs >= MAINTENANCE_MS;
-    if (etcd === undefined || !isDue && change === undefined) return;
+    const isChanging = change && nowMs - this.#followedMs >= MEMBERS_MS;
+    if (etcd === undefined || !isDue && !isChanging) return;
+    this.#followedMs = nowMs;
     if (await etcd.follow()) {
       await plans.update((plan) => plan.change ? plan : withRequest(plan, {}));
     }

@@ -137,20 +137,26 @@ siteTest(
   },
 );
 
-siteTest([], "a machine joins once its list is corrected", async (site) => {
-  const { first } = site;
-  const [one, two, odd] = first;
-  const command = manual("serve --machines");
-  two.serve();
-  await odd.serve(command.replace(`${one.address},`, ""))
-    .says(/Starting a new etcd/);
-  await odd.until("ls aikv-cluster/etcd/member", /^wal$/m);
-  one.serve();
-  await site.settled([one, two]);
-  await odd.stop();
-  odd.serve(command);
-  await site.settled(first);
-});
+siteTest(
+  ["etcdctl"],
+  "a machine with a wrong list joins the others, and votes in their etcd",
+  async (site) => {
+    const { first } = site;
+    const [one, two, odd] = first;
+    const command = manual("serve --machines");
+    two.serve();
+    await odd.serve(command.replace(`${one.address},`, ""))
+      .says(/Starting a new etcd/);
+    await odd.until("ls aikv-cluster/etcd/member", /^wal$/m);
+    one.serve();
+    await site.settled(first);
+    const tls = "aikv-cluster/tls";
+    await odd.until(
+      `etcdctl --endpoints https://${odd.address}:22379 --cacert ${tls}/authorities.crt --cert ${tls}/own.crt --key ${tls}/own.key endpoint health`,
+      /is healthy/,
+    );
+  },
+);
 
 siteTest(
   [],
