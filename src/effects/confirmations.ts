@@ -32,6 +32,8 @@ export interface Confirmations {
 
 /** The same, where replies may also wait for a time. */
 export interface TimedConfirmations extends Confirmations {
+  /** The connections that wait. */
+  readonly count: number;
   /**
    * Replies to what is executed from that time on wait, milliseconds on the monotonic
    * clock; Infinity: none do for that.

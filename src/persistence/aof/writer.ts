@@ -1,5 +1,5 @@
 /**
- * Writes effects to the file: one write a turn, however many commands it had,
+ * Writes effects to the file: at most one write a turn, however many commands it had,
  * and a sync as `appendfsync` wants it. Positions in the stream of effects are
  * confirmed, and replies may go, when everything up to them is written; under
  * `always` when it is on the disk: then one sync serves all turns since the last
@@ -49,6 +49,8 @@ export class AofWriter implements Sink, Medium {
   pauseBeforeWrite: (() => void) | undefined = undefined;
   /** The log so far may be another release's: the next effects follow a signature. */
   mustSign = false;
+  /** Whether a write can wait, because its replies do. If so, `commit` is called later. */
+  postpone: ((commit: () => void) => boolean) | undefined = undefined;
   space: SpaceKeeper | undefined = undefined;
   readonly #parts: WriterParts;
   readonly #feed: Feed;
@@ -144,11 +146,11 @@ export class AofWriter implements Sink, Medium {
   }
 
   /** Has what is buffered written after everything that is due in this turn. */
-  scheduleCommit(): void {
+  readonly scheduleCommit = (): void => {
     if (this.#isCommitScheduled) return;
     this.#isCommitScheduled = true;
     defer(this.#commit);
-  }
+  };
 
   // ------------------------------------------------------------------- commit
 
@@ -156,7 +158,7 @@ export class AofWriter implements Sink, Medium {
     this.#isCommitScheduled = false;
     if (this.#file === undefined || this.space?.mayCommit() === false) return;
     if (this.#parts.settings.appendfsync !== "always") {
-      this.flush(false);
+      if (!this.#isPostponed()) this.flush(false);
       if (!this.#isCommitting) this.#confirmWritten();
     } else if (!this.#isCommitting) {
       this.#endHold?.();
@@ -164,6 +166,12 @@ export class AofWriter implements Sink, Medium {
     }
     this.#serveWaits(false);
   };
+
+  #isPostponed(): boolean {
+    return this.#feed.length > 0 && this.#error === undefined &&
+      !this.#parts.watermark.isAwaited &&
+      this.postpone?.(this.scheduleCommit) === true;
+  }
 
   /**
    * Writes now what is to be written after this round, so that clients can go on

@@ -188,7 +188,7 @@ export class AppendOnly implements CheckpointLog {
 
   get writer(): Pick<
     Aof["writer"],
-    "annotate" | "holdsWriters" | "notePosition"
+    "annotate" | "holdsWriters" | "notePosition" | "postpone"
   > {
     return this.#aof.writer;
   }

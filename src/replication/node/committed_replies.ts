@@ -81,9 +81,9 @@ export class CommittedReplies {
     if (this.#confirmer === undefined) return;
     this.#committedOffset = committedOffset;
     this.#untilMs = untilMs;
-    // The replicas get the next batch before clients get the replies to this one.
     this.#replicas.groupCommit.noteCommitted(
       committedOffset === Infinity ? undefined : committedOffset,
+      this.#gate.count,
     );
     if (this.#onProgress !== undefined) {
       queueMicrotask(this.#onProgress);

@@ -149,6 +149,7 @@ export class Replication implements Replicator {
       settings: values.clusterEnabled ? hurried(values) : values,
       clock: server.clock,
       setTimer: server.setTimer,
+      afterWaitingEvents: server.afterWaitingEvents,
       counters: server.stats.syncs,
       files: server.files,
       log: server.log.replication,
@@ -188,6 +189,7 @@ export class Replication implements Replicator {
       if (this.master === undefined) this.output.open();
     };
     this.output.onRemark = () => storage.appendOnly.writer.notePosition();
+    storage.appendOnly.writer.postpone = this.#replicas.groupCommit.postpone;
     storage.watermark.onAdvance = () => {
       this.#awaitedCopies.checkSoon();
       this.follower.noteSynced();

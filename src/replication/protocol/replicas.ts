@@ -5,7 +5,7 @@
 
 import { REDIS_REPLICA_WARNING } from "./announced_types.ts";
 import type { OutputLimit } from "../../base/output_limit.ts";
-import type { SetTimer } from "../../base/platform.ts";
+import type { SetTimer, Yield } from "../../base/platform.ts";
 import {
   FileSync,
   type FullSync,
@@ -54,6 +54,7 @@ export interface ReplicasParts extends FullSyncParts, FormParts {
   readonly stream: ReplicationStream;
   readonly settings: MasterSettings;
   readonly setTimer: SetTimer;
+  readonly afterWaitingEvents: Yield;
   readonly counters: SyncCounters;
   /** Whether a snapshot cannot be begun, as another is under way. */
   isSnapshotBusy(): boolean;
@@ -88,10 +89,11 @@ export class Replicas {
     this.#parts = parts;
     this.#aloneSinceMs = parts.clock.nowMs();
     this.#forms = new ReplicaForms(parts);
-    const { clock, setTimer, stream } = parts;
+    const { clock, setTimer, afterWaitingEvents, stream } = parts;
     this.groupCommit = new GroupCommit({
       clock,
       setTimer,
+      afterWaitingEvents,
       offset: () => stream.backlog?.end ?? 0,
       send: () => this.#pump(),
     });

@@ -1,6 +1,8 @@
 /** A replica acknowledges small writes on receipt, and applies them before that can matter (R38). */
 
 import { strict as assert } from "node:assert";
+import { fromBytes } from "../../../../src/base/byte_string.ts";
+import { Storage } from "../../../../src/persistence/node/storage.ts";
 import { Replication } from "../../../../src/replication/node/replication.ts";
 import { simulate } from "../../../_support/simulation/mod.ts";
 import {
@@ -179,4 +181,27 @@ Deno.test("a paused replica acknowledges nothing", () =>
     const startMs = world.time.nowMs;
     await master.call("INCR", "count");
     assert(world.time.nowMs - startMs > 80);
+  }));
+
+Deno.test("concurrent writes share writes of the master's log, and each is there before its reply", () =>
+  withShard("", async (_, master) => {
+    const { writer } = master.server.get(Storage).appendOnly;
+    const { file } = writer;
+    const write = file.write;
+    let log = "";
+    let writeCount = 0;
+    file.write = (feed) => {
+      log += fromBytes(feed.bytes);
+      writeCount++;
+      write.call(file, feed);
+    };
+    const [CLIENTS, ROUNDS] = [16, 20];
+    await Promise.all(Array.from({ length: CLIENTS }, async (_, id) => {
+      const client = await master.connect();
+      for (let round = 0; round < ROUNDS; round++) {
+        await client.call("SET", "key", `<${id}.${round}>`);
+        assert(log.includes(`<${id}.${round}>`));
+      }
+    }));
+    assert(writeCount < 0.75 * CLIENTS * ROUNDS, `${writeCount} writes`);
   }));
