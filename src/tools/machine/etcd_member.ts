@@ -28,6 +28,7 @@ export class EtcdMember {
   #process: EtcdProcess | undefined = undefined;
   #running: Promise<void> = Promise.resolve();
   #isClosed = false;
+  #isVoting = false;
 
   /** @param fail is called if the machine cannot go on */
   constructor(
@@ -44,12 +45,19 @@ export class EtcdMember {
     return this.#process !== undefined;
   }
 
+  /** Whether the plan wants a vote of this machine that etcd does not count yet. */
+  get isAwaited(): boolean {
+    const { own, plan } = this.#folder.facts;
+    return !this.#isVoting && plan.voters.includes(own);
+  }
+
   /** Starts a member that has data, or that is the only one. */
   async resume(): Promise<void> {
     const { own, plan, hasJoined, lost } = this.#folder.facts;
     const { hasEtcdData } = this.#folder;
     if (hasEtcdData) await endOrphan(this.#host, this.#folder);
     if (lost !== undefined) return;
+    this.#isVoting = hasEtcdData && hasJoined && plan.change === undefined;
     const isAlone = hasJoined &&
       without([...plan.machines, ...plan.leaving], [own]).length === 0;
     if (hasEtcdData) await this.#start({ members: [own], state: "existing" });
@@ -104,6 +112,7 @@ export class EtcdMember {
     using admin = new EtcdAdmin(this.#host, folder);
     const members = await admin.members();
     const mine = members.find(({ machine }) => machine === own);
+    this.#isVoting = this.isRunning && !!mine?.hasStarted && !mine.isLearner;
     if (mine === undefined) {
       await this.#stop();
       folder.removeEtcdData();

@@ -157,7 +157,7 @@ export class Machine {
 
   /** Logs when the nodes are ready, or why they are not. Resolves to whether nothing is awaited. */
   async #watchNodes(): Promise<boolean> {
-    const { host, folder, plans } = this.#parts;
+    const { host, folder, plans, etcd } = this.#parts;
     const readiness = this.#readiness;
     if (readiness === undefined) return true;
     const { own, hasJoined } = folder.facts;
@@ -176,6 +176,8 @@ export class Machine {
       if (line !== undefined && this.#said.size === 0) host.log(line);
       return false;
     }
+    // Whoever reads "Ready" may go on to stop another machine.
+    if (this.#announced === "nothing" && etcd?.isAwaited) return false;
     if (state === "ready" && readiness === this.#readiness) {
       this.#readiness = undefined;
     }
@@ -262,7 +264,8 @@ export class Machine {
     const { host, etcd, plans } = this.#parts;
     const nowMs = host.clock.monotonicMs();
     const isDue = nowMs - this.#maintainedMs >= MAINTENANCE_MS;
-    const isChanging = change && nowMs - this.#followedMs >= MEMBERS_MS;
+    const isChanging = (change || etcd?.isAwaited) &&
+      nowMs - this.#followedMs >= MEMBERS_MS;
     if (etcd === undefined || !isDue && !isChanging) return;
     this.#followedMs = nowMs;
     if (await etcd.follow()) {

@@ -189,7 +189,7 @@ export class Cluster {
 
   async restart(machine) {
     this.hasFailedOver = false;
-    const before = await this.#processIds();
+    const before = await eventually(() => this.#processIds());
     await this.#change(machine, "restart");
     await this.disturbance;
     const after = await eventually(() => this.#processIds());
