@@ -131,7 +131,7 @@ export class EtcdMember {
 
   /** Keeps the member's file small. */
   async maintain(): Promise<void> {
-    if (!this.isRunning) return;
+    if (!this.#isVoting) return;
     const { own } = this.#folder.facts;
     using admin = new EtcdAdmin(this.#host, this.#folder, [own]);
     if (await admin.defragment()) this.#host.log("Defragmented etcd.");

@@ -115,8 +115,8 @@ export class Readiness {
     const lagging = reports.find(replicationProblem);
     if (lagging !== undefined) return this.#lagging(local, lagging, reports);
     if (!isChanging) return { state: "ready", haveAllAnswered: true };
-    const text = (progress.lines.at(-1) ?? "the cluster is being formed")
-      .replace(/^Waiting: |\.$/g, "");
+    const [, text = "the cluster is being formed or changed"] =
+      /^Waiting: (.*)\.$/.exec(progress.lines.at(-1) ?? "") ?? [];
     if (!NEEDS_OPERATOR.test(text) || this.#troubleMs(text) < PATIENCE_MS) {
       return this.#waiting(text, true);
     }
