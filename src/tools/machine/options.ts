@@ -51,6 +51,7 @@ export const USAGE =
        aikv-cluster serve [CONFIG-FILE] --machines LIST --secret-file FILE
                           [--OPTION VALUE]...
        aikv-cluster certificates --secret-file FILE --hosts LIST --dir DIRECTORY
+       aikv-cluster take-over [--dir DIRECTORY] [--accept-data-loss yes]
        aikv-cluster stop [--dir DIRECTORY]
        aikv-cluster status [--dir DIRECTORY | --node HOST:PORT]
        aikv-cluster COMMAND [--dir DIRECTORY | --node HOST:PORT] [OPTION]...
