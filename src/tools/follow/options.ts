@@ -47,8 +47,8 @@ source, shows progress, and reports when it is safe to cut over. Either side may
 be AiKv, Redis or Valkey. A URL is redis://[user:password@]host[:port], or
 rediss://... for TLS.
 
-Users and settings are copied too. If either side is a cluster node, it stands for
-its whole cluster, and aikv-follow must keep running until the cutover.
+Users and settings are copied too. If either side is a cluster node, it stands
+for its whole cluster, and aikv-follow must keep running until the cutover.
 
   --from URL      the source
   --to URL        the target

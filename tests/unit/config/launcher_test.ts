@@ -258,8 +258,8 @@ Deno.test("each tool has its own permissions, whatever a link to it is called", 
         ...["--allow-net", "--allow-read"],
       ],
       "aikv-cluster": [
-        "--allow-env=AIKV_CLUSTER_ARGUMENTS,AIKV_LOADER_VARIABLES",
-        ...["--allow-net=127.0.0.1", "--allow-read"],
+        "--allow-env=AIKV_CLUSTER_ARGUMENTS,AIKV_LOADER_VARIABLES,AIKV_ETCD",
+        ...["--allow-net", "--allow-read"],
         `--allow-run=${bin}/aikv-server,${bin}/aikv-cluster`,
         ...["--allow-sys=uid", "--allow-write"],
       ],
@@ -267,7 +267,7 @@ Deno.test("each tool has its own permissions, whatever a link to it is called", 
   ) {
     const link = `${directory}/link-to-${name}`;
     await Deno.symlink(`${bin}/${name}`, link);
-    const text = await denoArguments(link, "secret");
+    const text = await denoArguments(link, "start", "secret");
     assert.deepEqual(permissionsIn(text), expected);
     assert.equal(text.includes("secret"), name === "aikv-check");
   }
@@ -284,7 +284,9 @@ Deno.test("aikv-cluster reaches other machines without running programs, and wri
       "status": remote,
       "apply --shard a:1": remote,
       "remove-shard --node a:1 --shard a:2": remote,
-      "rotate-secret --dir here": remote,
+      "rotate-secret --node a:1": remote,
+      "rotate-secret --dir here": local,
+      "resize --shards 2": local,
       "remove-shard --shard node2": local,
       "apply --shard node1 --dir here": local,
     })
