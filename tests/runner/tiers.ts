@@ -149,6 +149,8 @@ export const SOAK: Readonly<Record<string, string>> = {
     "restarts a whole cluster pod by pod; chart_one_shard runs the chart in CI",
   "e2e/deploy/compose":
     "upgrades and grows a cluster of nine containers; compose_by_hand forms it in CI",
+  "e2e/high_availability/disasters":
+    "loses two of four or five machines; last_machine runs a take-over in CI",
   "e2e/high_availability/growth":
     "moves and restarts twelve nodes on six machines; safety and upgrade grow a cluster in CI",
   "e2e/high_availability/growth_lsm": "repeats growth on the other engine",

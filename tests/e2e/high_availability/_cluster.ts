@@ -162,12 +162,12 @@ export class Cluster {
     (machine.isLost ? this.#dead : this.leaving).push(machine);
   }
 
-  /** Removes a machine that is running, or one that has been lost. */
-  remove(machine, removed) {
-    this.#drop(removed);
+  /** Removes machines that are running, or have been lost. */
+  remove(machine, ...removed) {
+    for (const one of removed) this.#drop(one);
     return this.#change(
       machine,
-      `remove-machine --machine ${removed.address}`,
+      `remove-machine --machine ${hostsOf(removed)}`,
       /is not in the cluster, whose machines/,
     );
   }
@@ -259,11 +259,9 @@ export class Cluster {
     return opened;
   }
 
-  /** All other machines are lost, and `machine` goes on alone. */
+  /** The machines that are not lost go on alone. */
   async takeOver(machine) {
-    for (const other of this.members) {
-      if (other !== machine) this.#drop(other);
-    }
+    for (const other of this.members) if (other.isLost) this.#drop(other);
     await machine.until("bin/aikv-cluster take-over", /Nothing was changed/);
     await this.#change(machine, "take-over --accept-data-loss yes");
   }
