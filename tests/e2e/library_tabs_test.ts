@@ -16,7 +16,9 @@ function join(tab) {
 const increment = (tab) => tab.evaluate(() => db.incr("n"));
 const sees = (tab, n) =>
   tab.evaluate(async (n) => {
-    while (globalThis.seen !== n) await new Promise((resolve) => setTimeout(resolve, 10));
+    while (globalThis.seen !== n) {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
   }, n);
 
 tabsTest(
