@@ -159,7 +159,10 @@ oldRedisTest(
 oldRedisTest(
   "no list of processes shows the passwords given to aikv-follow",
   async () => {
-    await using redis = await startServer({ binary: oldRedisBinary() });
+    await using redis = await startServer({
+      binary: oldRedisBinary(),
+      options: ["--requirepass", "geheim"],
+    });
     const { port } = redis;
     // It never answers, which keeps the program running.
     using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
@@ -170,7 +173,9 @@ oldRedisTest(
       stderr: "null",
     }).spawn();
     try {
-      using _connection = await silent.accept();
+      const ended = child.status.then(() => undefined);
+      using connection = await Promise.race([silent.accept(), ended]);
+      assert(connection, "the program has ended before it asked the target");
       const shown = await Deno.readTextFile(`/proc/${child.pid}/cmdline`);
       assert.match(shown, /follow\.(ts|mjs)/);
       assert(!shown.includes("geheim"), shown);
