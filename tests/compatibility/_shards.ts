@@ -52,9 +52,13 @@ export async function startShards(directory: string, binary?: string) {
 export async function untilWhole(nodes: readonly TestServer[]): Promise<void> {
   for (const node of nodes) {
     await until(node, ["CLUSTER", "INFO"], /state:ok/);
-    await until(node, ["CLUSTER", "SLOTS"], /(?=.*361,)(?=.*362,)(?=.*363,)/);
+    await until(node, ["ROLE"], /^master|,connected,/);
   }
   for (const node of [nodes[0], nodes[2]]) await untilInSync(node, 2);
+  // Last, since a full sync takes a replica off the list for up to a second beyond its end.
+  for (const node of nodes) {
+    await until(node, ["CLUSTER", "SLOTS"], /(?=.*361,)(?=.*362,)(?=.*363,)/);
+  }
 }
 
 /** The replies of a node that show all that `recordShards` has stored. */
