@@ -86,13 +86,12 @@ export class PooledHttpClient implements HttpClient {
       signal.addEventListener("abort", giveUp);
       this.#network.connect(this.#targetOf(url), CONNECT_MS_MAX).then(
         (stream) => {
-          if (signal.aborted || this.#isClosed) {
-            stream.close();
-            return reject(new ConnectError("the request was given up"));
-          }
           const connection = new HttpClientConnection(stream);
           this.#connections.add(connection);
-          resolve(connection);
+          if (!signal.aborted && !this.#isClosed) return resolve(connection);
+          // An overloaded server need not make the handshake again for the next request.
+          this.#keep({ origin: url.origin, connection });
+          reject(new ConnectError("the request was given up"));
         },
         reject,
       ).finally(() => signal.removeEventListener("abort", giveUp));

@@ -138,23 +138,23 @@ export class EtcdClient {
    * Asks for something that may be done twice: of whoever answers first, and of that
    * one from then on. Rejects with {@linkcode EtcdError}.
    */
-  ask(path: string, message: EtcdMessage): Promise<EtcdMessage> {
+  async ask(path: string, message: EtcdMessage): Promise<EtcdMessage> {
     const members = this.#members;
     const order = [this.#endpoint, ...this.#others()];
-    return firstAnswer(
+    const { endpoint, answer } = await firstAnswer(
       order.length,
-      async (count, signal) => {
+      async (count) => {
         const endpoint = order[count];
         const member = members.get(endpoint)!;
         member.misses++;
-        const request = { endpoint, path, message };
-        const answer = await this.#askMember(request, signal);
+        const answer = await this.#askMember({ endpoint, path, message });
         member.misses = 0;
-        this.#goTo(endpoint);
-        return answer;
+        return { endpoint, answer };
       },
       (error) => error instanceof EtcdError && error.kind === "refused",
     );
+    this.#goTo(endpoint);
+    return answer;
   }
 
   /**
@@ -164,10 +164,7 @@ export class EtcdClient {
   async askOnce(path: string, message: EtcdMessage): Promise<EtcdMessage> {
     const endpoint = this.#endpoint;
     try {
-      return await this.#askMember(
-        { endpoint, path, message },
-        this.#end.signal,
-      );
+      return await this.#askMember({ endpoint, path, message });
     } catch (error) {
       const isOther = error instanceof EtcdError && error.kind !== "refused";
       if (isOther) this.#leave(endpoint);
@@ -229,7 +226,7 @@ export class EtcdClient {
     const request = { endpoint, path: "/v3/cluster/member/list", message: {} };
     try {
       const token = await this.#logIn(endpoint);
-      const answer = await this.#request(request, token, this.#end.signal);
+      const answer = await this.#request(request, token);
       const id = clusterIdOf(answer);
       member.isVerified = id === (this.#clusterId ?? id);
     } catch (error) {
@@ -268,7 +265,7 @@ export class EtcdClient {
     try {
       const message = { name: user.name, password: user.password };
       const request = { endpoint, path: "/v3/auth/authenticate", message };
-      const answer = await this.#request(request, "", this.#end.signal);
+      const answer = await this.#request(request, "");
       return String(answer.token);
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
@@ -280,25 +277,18 @@ export class EtcdClient {
     }
   }
 
-  async #askMember(
-    request: Request,
-    signal: AbortSignal,
-  ): Promise<EtcdMessage> {
+  async #askMember(request: Request): Promise<EtcdMessage> {
     const answer = await this.#loggedIn(
       request.endpoint,
-      (token) => this.#request(request, token, signal),
+      (token) => this.#request(request, token),
     );
     this.#clusterId = clusterIdOf(answer) ?? this.#clusterId;
     return answer;
   }
 
-  async #request(
-    request: Request,
-    token: string,
-    signal: AbortSignal,
-  ): Promise<EtcdMessage> {
+  async #request(request: Request, token: string): Promise<EtcdMessage> {
     const { endpoint } = request;
-    const alarm = new Alarm(this.#answerMsMax, [signal, this.#end.signal]);
+    const alarm = new Alarm(this.#answerMsMax, [this.#end.signal]);
     try {
       const response = await this.#post(request, token, alarm.signal);
       let first: EtcdMessage | undefined = undefined;
