@@ -38,6 +38,13 @@ export class ClusterView {
     this.reports = this.reportsOf(lines);
   }
 
+  /** The shards that own slots, or are importing their first ones. */
+  get servingShards(): Shard[] {
+    return this.shards.filter(({ master, slotCount }) =>
+      slotCount > 0 || this.reportOf(master)?.migrations.length
+    );
+  }
+
   /** The reports of those of the nodes that have answered. */
   reportsOf(lines: readonly NodeLine[]): Report[] {
     return lines.flatMap((line) => this.reportOf(line) ?? []);

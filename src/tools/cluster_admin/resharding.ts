@@ -30,11 +30,9 @@ export function unchanged(
   })).filter(({ nodes }) => nodes.length > 0);
 }
 
-/** The shards that own slots, or are importing their first ones. */
+/** Throws {@linkcode AdminError} if there are none. */
 export function servingShards(view: ClusterView): Shard[] {
-  const shards = view.shards.filter(({ master, slotCount }) =>
-    slotCount > 0 || view.reportOf(master)?.migrations.length
-  );
+  const shards = view.servingShards;
   if (shards.length > 0) return shards;
   throw new AdminError(
     `${

@@ -2,6 +2,7 @@
 
 import { BUS_PORT_DISTANCE, directPortOf } from "../../base/address.ts";
 import { type Address, addressText } from "../common/address.ts";
+import { isSaving } from "../common/disk.ts";
 import { type NodeLine, parseNodeLines } from "../common/node_lines.ts";
 import {
   byteStringOf,
@@ -54,6 +55,8 @@ export interface ProbeFailure {
   readonly problem: string;
   /** The node is unreachable or busy, so waiting may help. */
   readonly isTemporary: boolean;
+  /** It runs, but is loading its data or running a script. */
+  readonly refusal?: "LOADING" | "BUSY";
 }
 
 /** A master and its replicas. */
@@ -108,8 +111,12 @@ export async function ask(
   } catch (error) {
     if (!(error instanceof ServerError)) throw error;
     const problem = error.message.replace(/\.$/, "");
+    const [, code] = /with: (\w+)/.exec(problem) ?? [];
+    if (code === "LOADING" || code === "BUSY") {
+      return { address, problem, isTemporary: true, refusal: code };
+    }
     const isTemporary = error.isAbsence ||
-      /with: (?:LOADING|BUSY|TRYAGAIN|CLUSTERDOWN|MASTERDOWN)/.test(problem);
+      ["TRYAGAIN", "CLUSTERDOWN", "MASTERDOWN"].includes(code);
     return { address, problem, isTemporary };
   }
 }
@@ -195,4 +202,12 @@ export function nameOf(line: NodeLine, reports: readonly Report[]): string {
 export function isSyncing({ info }: Report): boolean {
   return info.get("master_sync_in_progress") === "1" ||
     info.get("loading") === "1";
+}
+
+/** Whether a node reads, writes, moves or deletes data in bulk, which may take any time. */
+export function isMovingData(answer: Report | ProbeFailure): boolean {
+  if (!isReport(answer)) return answer.refusal === "LOADING";
+  return isSyncing(answer) || answer.isTrimming ||
+    answer.migrations.some(({ isCopying }) => isCopying) ||
+    isSaving(answer) && answer.self.master !== undefined;
 }

@@ -5,6 +5,7 @@ import { toBytes } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { makeDurablePath, replaceFile } from "../../base/replace_file.ts";
 import { ToolOptions, UsageError } from "../../base/tool_options.ts";
+import { certificatePaths } from "../../cluster/bus/certificate_paths.ts";
 import { readSecrets } from "../common/secret_file.ts";
 import {
   type Credentials,
@@ -39,12 +40,11 @@ export function writeCredentials(
   directory: string,
   { authorities, own }: Credentials,
 ): void {
-  const write = (name: string, text: string): void =>
-    replaceFile(files, `${directory}/${name}`, toBytes(text), {
-      permissions: 0o600,
-    });
+  const write = (path: string, text: string): void =>
+    replaceFile(files, path, toBytes(text), { permissions: 0o600 });
+  const { cacert, cert, key } = certificatePaths(directory);
   makeDurablePath(files, directory);
-  write("authorities.crt", authorities.join(""));
-  write("own.key", own.key);
-  write("own.crt", own.certificate);
+  write(cacert, authorities.join(""));
+  write(key, own.key);
+  write(cert, own.certificate);
 }

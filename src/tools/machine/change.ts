@@ -122,20 +122,13 @@ class ChangeWork {
       : leaving.includes(machineOf(name)) || released.includes(name);
   }
 
-  /** The shards that own slots, or are importing their first ones. */
-  get #serving(): Shard[] {
-    return this.#view.shards.filter(({ master, slotCount }) =>
-      slotCount > 0 || this.#view.reportOf(master)?.migrations.length
-    );
-  }
-
   #isLost({ nodes }: Shard): boolean {
     return nodes.every((line) => this.#isGone(line));
   }
 
   /** Shards of nodes that were added by hand. They get their share of the slots. */
   get #foreign(): WantedShard[] {
-    const shards = this.#serving
+    const shards = this.#view.servingShards
       .filter(({ nodes }) => this.#namesOf(nodes).length === 0);
     return unchanged(this.#view, shards);
   }
@@ -175,9 +168,13 @@ class ChangeWork {
     const { isTakeOver, acceptsDataLoss } = this.#change;
     const view = this.#view;
     if (isTakeOver) {
-      return await promoteSurvivors(this.#parts, view, this.#serving);
+      return await promoteSurvivors(
+        this.#parts,
+        view,
+        this.#view.servingShards,
+      );
     }
-    const orphaned = this.#serving.filter(({ master, nodes }) =>
+    const orphaned = this.#view.servingShards.filter(({ master, nodes }) =>
       this.#isGone(master) &&
       nodes.every((line) => this.#isGone(line) || view.reportOf(line))
     );
@@ -196,7 +193,9 @@ class ChangeWork {
   async #decide(): Promise<void> {
     const { plan } = this.#lease;
     const change = this.#change;
-    const lost = this.#serving.filter((shard) => this.#isLost(shard));
+    const lost = this.#view.servingShards.filter((shard) =>
+      this.#isLost(shard)
+    );
     if (lost.length > 0 && !change.acceptsDataLoss) {
       const slots = rangesText(lost[0].master.slots);
       throw new AdminError(
@@ -226,7 +225,9 @@ class ChangeWork {
 
   /** The nodes of each shard, the master first. The shards with the highest numbers come last. */
   #presentShards(lost: readonly Shard[]): NodeName[][] {
-    const shards = this.#serving.filter((shard) => !lost.includes(shard))
+    const shards = this.#view.servingShards.filter((shard) =>
+      !lost.includes(shard)
+    )
       .map((shard) => {
         // On one machine, only the operator has a reason to prefer a node.
         const preferred = this.#local.isOnOneMachine

@@ -6,11 +6,12 @@ import { discoverCluster } from "../cluster_admin/discovery.ts";
 import type { Options } from "../cluster_admin/options.ts";
 import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
 import { servingShards } from "../cluster_admin/resharding.ts";
+import { ask, isMovingData } from "../cluster_admin/survey.ts";
 import { readSecrets } from "../common/secret_file.ts";
 import { addressOfMachine, parseMachines } from "./addresses.ts";
 import { SECRET_LENGTH_MIN } from "./credentials.ts";
 import type { MachineFolder } from "./folder.ts";
-import type { LocalCluster } from "./local_cluster.ts";
+import { LocalCluster } from "./local_cluster.ts";
 import { count } from "./options.ts";
 import type { Access } from "./parts.ts";
 import {
@@ -27,14 +28,13 @@ import { checkRoom } from "./setup.ts";
 import { requestTakeOver } from "./take_over.ts";
 
 const POLL_MS = 200;
-/** Waits for data that are being copied, which may take any time. */
-const COPYING =
-  /is loading|being migrated\.|is writing its data|still has keys/;
+/** So often in the time of `--wait`, the nodes are asked whether they move data. */
+const LOOKS = 8;
 
 /** Dependencies of {@linkcode followPlan}. */
-interface FollowParts extends Pick<Access, "clock" | "sleep"> {
+interface FollowParts extends Access {
   say(line: string): void;
-  /** How long to wait for progress; by default for ever. */
+  /** How long to wait for progress; by default for ever. Moving data counts as progress. */
   readonly waitMs?: number;
 }
 
@@ -49,14 +49,28 @@ interface Context {
 /** Asks for something, and resolves to the plan that has it and the line to end with. */
 type Command = (context: Context) => Promise<readonly [Plan, string]>;
 
+async function areMovingData(
+  access: Access,
+  folder: MachineFolder,
+  { nodes }: Plan,
+): Promise<boolean> {
+  using local = new LocalCluster(access, folder);
+  const answers = await Promise.all(
+    nodes.map((node) => ask(local.connections, local.addressOf(node))),
+  );
+  return answers.some(isMovingData);
+}
+
 /** Prints the progress since a version until nothing is under way. */
 export async function followPlan(
-  { clock, sleep, say, waitMs = Infinity }: FollowParts,
+  parts: FollowParts,
   folder: MachineFolder,
   plans: PlanStore,
   asked: Plan,
 ): Promise<void> {
+  const { clock, sleep, say, waitMs = Infinity } = parts;
   let progressMs = clock.monotonicMs();
+  let lookedMs = progressMs;
   for (let seen = asked; !isSettled(seen); await sleep(POLL_MS)) {
     let reason = seen.progress.lines.at(-1) ?? "";
     // The copy of a machine that was removed is the last that it can read.
@@ -72,9 +86,13 @@ export async function followPlan(
     lines.forEach((line) => say(line));
     if (hasLeft) return;
     seen = plan;
-    const isMoving = COPYING.test(reason) ||
-      lines.some((line) => !line.startsWith("Waiting"));
-    if (isMoving) progressMs = clock.monotonicMs();
+    if (lines.some((line) => !line.startsWith("Waiting"))) {
+      progressMs = lookedMs = clock.monotonicMs();
+    } else if (clock.monotonicMs() - lookedMs > waitMs / LOOKS) {
+      const isMoving = await areMovingData(parts, folder, plan);
+      lookedMs = clock.monotonicMs();
+      if (isMoving) progressMs = lookedMs;
+    }
     if (clock.monotonicMs() - progressMs <= waitMs) continue;
     throw new AdminError(
       `No progress for ${

@@ -17,6 +17,10 @@ import { decodeText, fromText, toBytes } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
 import type { Files, OpenFile } from "../../base/interfaces.ts";
 import { makeDurablePath, replaceFile } from "../../base/replace_file.ts";
+import {
+  type CertificatePaths,
+  certificatePaths,
+} from "../../cluster/bus/certificate_paths.ts";
 import { removeTree } from "../common/remove_tree.ts";
 import { FolderBusyError, FolderError, RemovedError } from "./errors.ts";
 import { type Facts, factsOf, FORMAT, parseObject } from "./facts.ts";
@@ -29,7 +33,7 @@ export class MachineFolder {
   readonly nodeFiles: NodeFiles;
   readonly etcdPath: string;
   readonly tlsPath: string;
-  readonly tlsPaths: Readonly<Record<"cacert" | "cert" | "key", string>>;
+  readonly tlsPaths: CertificatePaths;
   readonly #files: Files;
   readonly #factsPath: string;
   readonly #machinesPath: string;
@@ -45,11 +49,7 @@ export class MachineFolder {
     this.#logPath = `${path}/cluster.log`;
     this.etcdPath = `${path}/etcd`;
     this.tlsPath = `${path}/tls`;
-    this.tlsPaths = {
-      cacert: `${this.tlsPath}/authorities.crt`,
-      cert: `${this.tlsPath}/own.crt`,
-      key: `${this.tlsPath}/own.key`,
-    };
+    this.tlsPaths = certificatePaths(this.tlsPath);
   }
 
   /** Whether there is a cluster in it. */

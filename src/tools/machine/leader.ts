@@ -5,7 +5,7 @@
 
 import { carryOut } from "./change.ts";
 import type { MachineFolder } from "./folder.ts";
-import { type Host, type Lease, waitingLine } from "./parts.ts";
+import { type Host, type Lease, QUIET_MS, waitingLine } from "./parts.ts";
 import { type MachineName, type Plan, withProgress } from "./plan.ts";
 import type { PlanStore } from "./plan_store.ts";
 
@@ -14,8 +14,6 @@ const BEAT_MS = 1000;
 const LEASE_MS = 7000;
 const TAKEOVER_MS = 10_000;
 const RETRY_MS = 250;
-/** A shorter wait is not worth a line. */
-const QUIET_MS = 3000;
 
 /** Another machine leads, the request has changed, or this machine is stopping. */
 class LeaseLost extends Error {}

@@ -4,6 +4,7 @@ import { busPortOf } from "../../base/address.ts";
 import { decodeText } from "../../base/byte_string.ts";
 import type { ConnectTarget, Files } from "../../base/interfaces.ts";
 import { readTextFile } from "../../base/text_file.ts";
+import { certificatePaths } from "../../cluster/bus/certificate_paths.ts";
 import { NODE_USER } from "../../cluster/bus/node_login.ts";
 import { Connections } from "../cluster_admin/connections.ts";
 import type { AdminParts, NamedCluster } from "../cluster_admin/parts.ts";
@@ -99,12 +100,13 @@ export class LocalCluster implements NamedCluster {
   #targetOf({ host, port }: Address): ConnectTarget {
     const folder = this.nodes[0].settings.clusterCertificates;
     if (folder === null) return { kind: "tcp", host, port };
-    const read = (name: string): string =>
-      readTextFile(this.#access.files, `${decodeText(folder)}/${name}`);
+    const [authority, certificate, key] = Object
+      .values(certificatePaths(decodeText(folder)!))
+      .map((path) => readTextFile(this.#access.files, path));
     return {
       ...{ kind: "tls", host, port } as const,
-      authorities: [read("authorities.crt")],
-      own: { certificate: read("own.crt"), key: read("own.key") },
+      authorities: [authority],
+      own: { certificate, key },
       hostNameCheck: { option: "cluster-certificates", isOn: false },
     };
   }

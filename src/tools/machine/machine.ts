@@ -16,7 +16,7 @@ import {
 import { Leader } from "./leader.ts";
 import { LocalCluster } from "./local_cluster.ts";
 import { NodeSet } from "./node_set.ts";
-import { type Host, waitingLine } from "./parts.ts";
+import { type Host, QUIET_MS, waitingLine } from "./parts.ts";
 import {
   isSettled,
   LOCAL,
@@ -25,7 +25,7 @@ import {
   type Plan,
   progressSince,
   without,
-  withRequest,
+  withRepair,
 } from "./plan.ts";
 import { PlanStore } from "./plan_store.ts";
 import { Readiness } from "./readiness.ts";
@@ -38,8 +38,6 @@ const IDLE_MS = 2000;
 const MAINTENANCE_MS = 15_000;
 /** During a change, it looks at etcd's members so often. */
 const MEMBERS_MS = 1500;
-/** A shorter wait is not worth a line. */
-const QUIET_MS = 3000;
 /** A machine that starts has this long to learn that it was removed, before its nodes run. */
 const VERDICT_MS = 3000;
 
@@ -168,9 +166,7 @@ export class Machine {
       if (own !== LOCAL) await this.#checkAddress();
       this.#isProven = true;
     }
-    if (needsRepair && hasJoined) {
-      await plans.update((plan) => plan.change ? plan : withRequest(plan, {}));
-    }
+    if (needsRepair && hasJoined) await plans.update(withRepair);
     if (state === "waiting") {
       // The plan's obstacles are more to the point.
       if (line !== undefined && this.#said.size === 0) host.log(line);
@@ -268,9 +264,7 @@ export class Machine {
       nowMs - this.#followedMs >= MEMBERS_MS;
     if (etcd === undefined || !isDue && !isChanging) return;
     this.#followedMs = nowMs;
-    if (await etcd.follow()) {
-      await plans.update((plan) => plan.change ? plan : withRequest(plan, {}));
-    }
+    if (await etcd.follow()) await plans.update(withRepair);
     if (!isDue) return;
     this.#maintainedMs = nowMs;
     await etcd.maintain();

@@ -49,6 +49,9 @@ export interface Lease {
   update(edit: (plan: Plan) => Plan): Promise<void>;
 }
 
+/** A shorter wait is not worth a line. */
+export const QUIET_MS = 3000;
+
 const OBSTACLES = [
   ...[AdminError, ConfigurationError, EtcdError, FileError, FolderError],
   ...[ServerError, StoreError],

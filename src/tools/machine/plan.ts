@@ -149,6 +149,11 @@ export function withRequest(plan: Plan, request: Request): Plan {
   };
 }
 
+/** Asks for whatever the cluster lacks, unless a change is under way. */
+export function withRepair(plan: Plan): Plan {
+  return plan.change ? plan : withRequest(plan, {});
+}
+
 /** Adds and removes machines, and chooses three or five of them for etcd. */
 export function withMachines(
   plan: Plan,

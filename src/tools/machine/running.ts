@@ -173,7 +173,7 @@ async function shutDown(
     throw new ServerError(answer.problem);
   }
   const running = answers.filter((answer) =>
-    isReport(answer) || /with: (?:LOADING|BUSY)/.test(answer.problem)
+    isReport(answer) || answer.refusal !== undefined
   );
   await Promise.all(
     running.map(({ address }) =>

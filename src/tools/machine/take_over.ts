@@ -45,9 +45,9 @@ const OUTAGE_MARGIN_MS = 3000;
 const VERSION_LEAP = 1_000_000;
 
 /** A node that answers only with an error runs all the same. */
-export function isAlive(answer: Report | ProbeFailure): boolean {
+function isAlive(answer: Report | ProbeFailure): boolean {
   return isReport(answer) || hasOtherSecret(answer) ||
-    /with: (?:LOADING|BUSY)/.test(answer.problem);
+    answer.refusal !== undefined;
 }
 
 /** Says what may be lost, and has the machine's supervisor start etcd alone. */

@@ -8,6 +8,7 @@ import {
 import { signedParts } from "../../../base/certificate_names.ts";
 import type { Files } from "../../../base/interfaces.ts";
 import { readPem, TlsFileError } from "../../../server/clients/tls_files.ts";
+import { certificatePaths } from "../certificate_paths.ts";
 import type { NodeCertificates } from "../secure_connections.ts";
 
 /** Throws `TlsFileError` unless a node with the same authorities would accept them. */
@@ -16,11 +17,8 @@ export function readNodeCertificates(
   folder: string,
   nowMs: number,
 ): NodeCertificates {
-  const [authorities, certificate, key] = [
-    "authorities.crt",
-    "own.crt",
-    "own.key",
-  ].map((name) => readPem(files, `${folder}/${name}`));
+  const [authorities, certificate, key] = Object
+    .values(certificatePaths(folder)).map((path) => readPem(files, path));
   const refuse = (problem: string): never => {
     throw new TlsFileError(`In ${folder}, ${problem}`);
   };
