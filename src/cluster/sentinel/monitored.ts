@@ -1,5 +1,6 @@
 /** A shard in Sentinel's terms, and the events that lead from one state of it to the next. */
 
+import { clientPortOf } from "../../base/address.ts";
 import type { ClusterView, NodeView } from "../topology/view.ts";
 
 interface Address {
@@ -59,9 +60,10 @@ export interface ViewOptions extends Naming {
 export function namedAddressOf({ facts }: NodeView, from: Naming): Address {
   return {
     host: from.namesHosts && facts.hostname || facts.ip || from.localHost,
-    port: from.namesTlsPorts || facts.port === 0
-      ? facts.forwardingTlsPort || facts.tlsPort
-      : facts.forwardingPort || facts.port,
+    port: clientPortOf({
+      port: facts.forwardingPort || facts.port,
+      tlsPort: facts.forwardingTlsPort || facts.tlsPort,
+    }, from.namesTlsPorts),
   };
 }
 
