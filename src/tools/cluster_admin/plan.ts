@@ -344,7 +344,7 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
   const slots = takeLast([...transfer.slots], count);
   const text = `Moving slots ${rangesText(slots)} from ${
     layout.nameOf(source.master)
-  } to ${node.name}`;
+  } to ${node.name}${evictionWarning(layout, source, node, count)}`;
   return {
     ...act(text, node, "MIGRATION", "IMPORT", ...boundsOf(slots)),
     migration: {
@@ -354,6 +354,21 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
         : source.nodes.flatMap((line) => layout.reportOf(line) ?? []),
     },
   };
+}
+
+/** Says if a cache has no room for so many slots of a shard, by their share of its memory. */
+function evictionWarning(
+  layout: Layout,
+  { master, slotCount }: Shard,
+  { info }: Report,
+  count: number,
+): string {
+  const bytes = layout.reportOf(master)?.info.number("used_memory_dataset");
+  const neededBytes = info.number("used_memory") +
+    (bytes ?? 0) * count / slotCount;
+  return info.mayEvict && !info.isLsm && neededBytes > info.number("maxmemory")
+    ? ". Warning: they exceed its maxmemory, so it will evict keys"
+    : "";
 }
 
 /** Says if the last node of a shard that writes to disk is about to erase its data. */

@@ -212,6 +212,13 @@ export class Info {
     return this.get("lsm_file_bytes") !== "";
   }
 
+  /** Whether it has a `maxmemory`, and a policy that evicts keys there. */
+  get mayEvict(): boolean {
+    const policies = this.get("aikv_maxmemory_policies") ||
+      this.get("maxmemory_policy");
+    return /allkeys|volatile/.test(policies) && this.number("maxmemory") !== 0;
+  }
+
   get isValkey(): boolean {
     return !this.isAikv && this.get("valkey_version") !== "";
   }

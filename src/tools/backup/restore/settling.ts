@@ -46,10 +46,7 @@ export async function untilSettled(
   server: Server,
 ): Promise<void> {
   const info = await server.info();
-  const policies = info.get("aikv_maxmemory_policies") ||
-    info.get("maxmemory_policy");
-  const mayEvict = /allkeys|volatile/.test(policies);
-  if (!mayEvict || info.number("maxmemory") === 0) return;
+  if (!info.mayEvict) return;
   await until(
     parts,
     server,

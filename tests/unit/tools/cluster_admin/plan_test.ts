@@ -14,13 +14,14 @@ function stepOf(
   store: string,
   migrations: Migration[] = [],
   link = "connected",
+  fields = "",
 ) {
   const lines = parseNodeLines(
     `a 10.0.0.1:1@2 master - 0 0 1 connected 0-${last}
 b 10.0.0.2:1@2 master - 0 0 1 ${link} ${last + 1}-16383`,
   );
   const info = new Info(
-    `role:master connected_slaves:0 cluster_shard_nodes_in_sync:1 cluster_store_state:${store}`
+    `role:master connected_slaves:0 cluster_shard_nodes_in_sync:1 cluster_store_state:${store} ${fields}`
       .replaceAll(" ", "\r\n"),
   );
   const wanted = lines.map((self): Report[] => [{
@@ -60,4 +61,19 @@ Deno.test("without the store, no change is begun and a migration is not progress
     assert.deepEqual(stepOf(99, state, running), { kind: "wait", text });
     assert.equal(stepOf(8191, state).kind, "done");
   }
+});
+
+Deno.test("a move says if its target will evict keys", () => {
+  const textOf = (policy, limit) =>
+    stepOf(
+      99,
+      "available",
+      [],
+      "connected",
+      `used_memory:9000 used_memory_dataset:8000 maxmemory:${limit} maxmemory_policy:${policy}`,
+    ).text;
+  assert.match(textOf("allkeys-lru", 9100), /to a\. Warning: .* evict keys$/);
+  assert.match(textOf("allkeys-lru", 9500), /to a$/);
+  assert.match(textOf("allkeys-lru", 0), /to a$/);
+  assert.match(textOf("noeviction", 9100), /to a$/);
 });
