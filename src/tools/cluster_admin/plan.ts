@@ -10,6 +10,7 @@ import type { NodeLine } from "../common/node_lines.ts";
 import { countOf, planTransfers, takeLast, type Transfer } from "./balance.ts";
 import type { Action, Goal, Step } from "./goal.ts";
 import { Layout, type Survey } from "./layout.ts";
+import { evictionWarning, lackOfRoom } from "./room.ts";
 import { inSyncCount, isSyncing, type Report, type Shard } from "./survey.ts";
 
 /** Slots of one migration. A failure repeats no more than these, and progress is visible. */
@@ -315,6 +316,27 @@ function promotePreferred(layout: Layout, goal: Goal): Step | undefined {
   return misplaced[0] && refuse(`${misplaced[0].name} cannot leave its shard`);
 }
 
+function awaitRoom(layout: Layout, goal: Goal): Step | undefined {
+  const mastersOf = (shards: readonly (Shard | undefined)[]): Report[] =>
+    shards.flatMap((shard) => layout.reportOf(shard!.master) ?? []);
+  const drained = mastersOf(
+    layout.shards.filter((shard) =>
+      !layout.homes.includes(shard) && shard.slotCount > 0 &&
+      goal.drains(shard.nodes)
+    ),
+  );
+  const text = lackOfRoom(mastersOf(layout.homes), drained);
+  if (text === undefined) return undefined;
+  // Until then, the keys that have moved count twice.
+  const trimming = drained.find(({ isTrimming }) => isTrimming);
+  return trimming
+    ? {
+      kind: "copy",
+      text: `${trimming.name} is deleting the keys that have moved`,
+    }
+    : refuse(text);
+}
+
 function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
   if (!goal.isBalanced) return undefined;
   const running = layout.reports.flatMap(({ migrations }) => migrations);
@@ -337,14 +359,21 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
       } is open for a key-by-key migration. Complete it first: redis-cli --cluster fix ${open.name}`,
     );
   }
+  const obstacle = awaitRoom(layout, goal);
+  if (obstacle !== undefined) return obstacle;
   const [source, target] = [shards[transfer.from!], shards[transfer.to]];
   const node = layout.reportOf(target.master);
   if (node === undefined) return unreachable(layout, target);
   const count = Math.min(BATCH_SLOTS, countOf(transfer.slots));
   const slots = takeLast([...transfer.slots], count);
+  const warning = evictionWarning(
+    layout.reportOf(source.master),
+    node,
+    count / source.slotCount,
+  );
   const text = `Moving slots ${rangesText(slots)} from ${
     layout.nameOf(source.master)
-  } to ${node.name}${evictionWarning(layout, source, node, count)}`;
+  } to ${node.name}${warning}`;
   return {
     ...act(text, node, "MIGRATION", "IMPORT", ...boundsOf(slots)),
     migration: {
@@ -354,21 +383,6 @@ function migrateSlots(layout: Layout, goal: Goal): Step | undefined {
         : source.nodes.flatMap((line) => layout.reportOf(line) ?? []),
     },
   };
-}
-
-/** Says if a cache has no room for so many slots of a shard, by their share of its memory. */
-function evictionWarning(
-  layout: Layout,
-  { master, slotCount }: Shard,
-  { info }: Report,
-  count: number,
-): string {
-  const bytes = layout.reportOf(master)?.info.number("used_memory_dataset");
-  const neededBytes = info.number("used_memory") +
-    (bytes ?? 0) * count / slotCount;
-  return info.mayEvict && !info.isLsm && neededBytes > info.number("maxmemory")
-    ? ". Warning: they exceed its maxmemory, so it will evict keys"
-    : "";
 }
 
 /** Says if the last node of a shard that writes to disk is about to erase its data. */

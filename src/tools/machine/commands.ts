@@ -6,6 +6,7 @@ import { discoverCluster } from "../cluster_admin/discovery.ts";
 import type { Options } from "../cluster_admin/options.ts";
 import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
 import { servingShards } from "../cluster_admin/resharding.ts";
+import { lackOfRoom } from "../cluster_admin/room.ts";
 import { ask, isMovingData } from "../cluster_admin/survey.ts";
 import { readSecrets } from "../common/secret_file.ts";
 import { addressOfMachine, parseMachines } from "./addresses.ts";
@@ -13,7 +14,7 @@ import { SECRET_LENGTH_MIN } from "./credentials.ts";
 import type { MachineFolder } from "./folder.ts";
 import { LocalCluster } from "./local_cluster.ts";
 import { count } from "./options.ts";
-import type { Access } from "./parts.ts";
+import { type Access, waitingLine } from "./parts.ts";
 import {
   isSettled,
   type Plan,
@@ -102,6 +103,18 @@ export async function followPlan(
   }
 }
 
+/** Refuses at once a shrink that the supervisors could only wait with. */
+async function requireRoom(parts: AdminParts, shards: number): Promise<void> {
+  const view = await discoverCluster(parts).catch((error) =>
+    void waitingLine(error)
+  );
+  const serving = view?.servingShards ?? [];
+  const masters = view?.reportsOf(serving.map(({ master }) => master)) ?? [];
+  if (masters.length < serving.length || masters.some(isMovingData)) return;
+  const lack = lackOfRoom(masters.slice(0, shards), masters.slice(shards));
+  if (lack !== undefined) throw new AdminError(`${lack}.`);
+}
+
 const resize: Command = async ({ parts, local, plans, options }) => {
   const given = options.command === "add-shard"
     ? undefined
@@ -112,6 +125,7 @@ const resize: Command = async ({ parts, local, plans, options }) => {
   if ((given ?? replicas) === undefined && !acceptsDataLoss && !isAdding) {
     throw new UsageError("resize requires --shards or --replicas");
   }
+  if (given !== undefined) await requireRoom(parts, given);
   const present = given ?? servingShards(await discoverCluster(parts)).length;
   const plan = await plans.update((old) => {
     const shards = given ?? (old.change?.shards ?? present) + Number(isAdding);

@@ -1,7 +1,7 @@
 /** The administrative commands on a cluster that `aikv-cluster start` runs. */
 
 import { strict as assert } from "node:assert";
-import { PASSWORD, withCluster } from "../_local_cluster.ts";
+import { KEYS, PASSWORD, withCluster } from "../_local_cluster.ts";
 import { fails, Load, succeeds, until } from "./_admin.ts";
 import { RespClient } from "../../_support/mod.ts";
 
@@ -131,6 +131,21 @@ Deno.test("a local cluster is resized and restarted under load, and deletes the 
       );
     },
   );
+});
+
+Deno.test("a shrink that cannot fit is refused, and changes nothing", async () => {
+  await withCluster(["--nodes", "2"], async (clients, folder) => {
+    const limit = (size) => clients.call("CONFIG", "SET", "maxmemory", size);
+    for (const key of KEYS) await clients.call("SETRANGE", key, 500_000, "x");
+    await limit("20mb");
+    const lack = /take \d+ MB, and the shards that stay have \d+ MB free/;
+    await fails(["resize", ...folder, "--shards", "1"], lack);
+    await fails(["remove-shard", ...folder, "--shard", "node2"], lack);
+    assert.match(await succeeds(["status", ...folder]), /8192-16383/);
+    await limit("48mb");
+    await succeeds(["resize", ...folder, "--shards", "1"]);
+    assert.equal(await clients.call("DBSIZE"), KEYS.length);
+  });
 });
 
 Deno.test("the first node rejoins after its directory was deleted, with its port and password", async () => {
