@@ -12,7 +12,12 @@ export interface Finding {
   readonly text: string;
   /** Empty if the text includes it. */
   readonly advice: string;
+  /** Its substitute under `aikv-cluster serve`, which refuses the commands that name nodes. */
+  readonly serveAdvice?: string;
 }
+
+const REPLAN =
+  "Run aikv-cluster resize with the --shards and --replicas that you want";
 
 /** Shards may differ by this share of the average before it is reported, as in `redis-cli`. */
 const IMBALANCE_MAX = 0.02;
@@ -41,12 +46,20 @@ export function diagnose(view: ClusterView): Finding[] {
   return [...problems, ...findings.filter(({ level }) => level !== "Problem")];
 }
 
-export function problem(text: string, advice: string): Finding {
-  return { level: "Problem", text, advice };
+export function problem(
+  text: string,
+  advice: string,
+  serveAdvice?: string,
+): Finding {
+  return { level: "Problem", text, advice, serveAdvice };
 }
 
-export function warning(text: string, advice: string): Finding {
-  return { level: "Warning", text, advice };
+export function warning(
+  text: string,
+  advice: string,
+  serveAdvice?: string,
+): Finding {
+  return { level: "Warning", text, advice, serveAdvice };
 }
 
 function describe({ master }: Shard): string {
@@ -71,6 +84,7 @@ function* ofNodes(view: ClusterView): Iterable<Finding> {
         failure.address.name === undefined
           ? "Start it or, if it is lost, run aikv-cluster replace --new HOST:PORT"
           : "cluster.log says why. If it was shut down, run aikv-cluster stop and then start",
+        "Its machine's cluster.log says why. Start aikv-cluster serve there or, if the machine is lost, run aikv-cluster remove-machine",
       );
     } else {
       yield problem(
@@ -205,6 +219,7 @@ function* ofReplication(view: ClusterView, shard: Shard): Iterable<Finding> {
       replicas.length === 0 && master === undefined
         ? "Start one of its nodes with its data or, if they are lost, run aikv-cluster replace --accept-data-loss yes"
         : "Start its other nodes. The logs of the running ones say why none is elected, and whether CLUSTER FAILOVER TAKEOVER is needed",
+      "Start its machines. If they are lost, run aikv-cluster remove-machine, or take-over if most machines are",
     );
     return;
   }
@@ -237,6 +252,7 @@ function* ofSlots(view: ClusterView): Iterable<Finding> {
     yield problem(
       `Slots ${rangesText(gaps)} have no owner`,
       `Run aikv-cluster ${hasSlots ? "rebalance" : "apply"}`,
+      REPLAN,
     );
   }
   for (const report of view.reports) {
@@ -274,12 +290,14 @@ function* ofPlacement(
       yield warning(
         `Nodes of the ${describe(shard)} share the machine ${shared}`,
         "Move one with aikv-cluster replace --old HOST:PORT --new HOST:PORT",
+        REPLAN,
       );
     }
     if (hasReplicas && shard.nodes.length === 1) {
       yield warning(
         `The ${describe(shard)} has no replica`,
         "Add one with aikv-cluster apply",
+        REPLAN,
       );
     }
     if (chosen[index] === shard.master) continue;
@@ -326,6 +344,7 @@ function* ofBalance(
     yield warning(
       `The master ${view.nameOf(master)} owns no slots`,
       "Run aikv-cluster add-shard or remove-shard for its shard",
+      REPLAN,
     );
   }
 }

@@ -30,6 +30,8 @@ export async function status(
   }
   const { rows, isWell, ids, findings } = machine;
   screen.line(tableOf(rows));
+  // Its node is alone, and shows nothing of the cluster.
+  if (!machine.hasJoined) return print(parts, findings);
   try {
     const view = await discoverCluster(parts);
     const hasOthers = view.shards.flatMap(({ nodes }) => nodes)
@@ -39,8 +41,11 @@ export async function status(
         `\nWith the nodes outside this directory:\n${nodeTable(view)}`,
       );
     }
-    return print(parts, [...findings, ...await findingsOf(parts, view)]) &&
-      isWell;
+    const ofCluster = (await findingsOf(parts, view)).map((one) => ({
+      ...one,
+      advice: machine.isOneOfSeveral && one.serveAdvice || one.advice,
+    }));
+    return print(parts, [...findings, ...ofCluster]) && isWell;
   } catch (error) {
     // No node answers, as the table says.
     if (error instanceof AdminError) return false;

@@ -7,6 +7,10 @@ import { isSettled, type Plan, without } from "./plan.ts";
 import { replicationProblem } from "./readiness.ts";
 
 const HEADINGS = ["node", "port", "pid", "role", "slots", "keys", "memory"];
+const NOT_JOINED = problem(
+  "This machine has not joined a cluster yet",
+  "Its cluster.log says what it waits for",
+);
 
 /** The state of a machine. */
 export interface MachineStatus {
@@ -17,6 +21,9 @@ export interface MachineStatus {
   /** The IDs of those that answer. */
   readonly ids: readonly string[];
   readonly findings: readonly Finding[];
+  /** Whether `serve` runs it. */
+  readonly isOneOfSeveral: boolean;
+  readonly hasJoined: boolean;
 }
 
 function problemsOf(report: Report): string[] {
@@ -32,6 +39,7 @@ export async function machineStatus(
 ): Promise<MachineStatus> {
   const answers = await local.askOwn();
   const reports = answers.filter(isReport);
+  const { hasJoined, plan } = local.folder.facts;
   const rows = answers.map((answer) => {
     const { name = "", port } = answer.address;
     if (!isReport(answer)) {
@@ -54,7 +62,9 @@ export async function machineStatus(
     rows: [HEADINGS, ...rows],
     ids: reports.map(({ self }) => self.id),
     isWell: answers.every((one) => isReport(one) && !problemsOf(one).length),
-    findings: planFindings(local.folder.facts.plan),
+    findings: hasJoined ? planFindings(plan) : [NOT_JOINED],
+    isOneOfSeveral: !local.isOnOneMachine,
+    hasJoined,
   };
 }
 

@@ -123,6 +123,10 @@ siteTest(
     for (const machine of first) machine.serve();
     await site.settled(first);
     await odd.stop();
+    await first[1].until(
+      "bin/aikv-cluster status",
+      /is down.\s.*remove-machine/,
+    );
     await odd.run("mv secret right && openssl rand -hex 32 >secret");
     odd.serve();
     await odd.until(`${CLI} PING`, /PONG/);
@@ -145,6 +149,10 @@ siteTest(
     const [one, two, odd] = first;
     const command = manual("serve --machines");
     two.serve();
+    await two.until(
+      "bin/aikv-cluster status",
+      /has not joined.*\s.*waits for.$/,
+    );
     await odd.serve(command.replace(`${one.address},`, ""))
       .says(/Starting a new etcd/);
     await odd.until("ls aikv-cluster/etcd/member", /^wal$/m);
