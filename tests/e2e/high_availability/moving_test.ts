@@ -38,6 +38,7 @@ siteTest(
       `${variables}\n${manual("--switch")}`,
     );
     assert.equal(code, 0, text);
+    assert.match(text, /Point your clients to [\d.]+:7379$/m);
     await writers.goOn();
     await writers.verify(master, 7379);
 

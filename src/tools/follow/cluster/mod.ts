@@ -11,6 +11,7 @@ import {
   Server,
   ServerError,
 } from "../../common/server.ts";
+import { addressText } from "../../common/address.ts";
 import { count } from "../../common/words.ts";
 import { checkDataKinds, highestDatabase } from "../checks.ts";
 import { datatypeNotes, formOf } from "../datatypes.ts";
@@ -381,7 +382,6 @@ async function cutOver(
         ),
     );
   }
-  const addresses = to.map.masters.map(({ host, port }) => `${host}:${port}`);
   tell(
     `Switched: the new ${to.noun} has all the data. Writes were paused for ${
       Math.ceil(heldMs)
@@ -389,7 +389,7 @@ async function cutOver(
   );
   tell(
     `The old ${from.noun} now rejects writes. Point your clients to ${
-      addresses.join(", ")
+      addressText(to.endpoint)
     }`,
   );
   return EXIT.done;
