@@ -19,6 +19,7 @@ import {
   isSettled,
   type Plan,
   progressSince,
+  replicasWarnings,
   type Rollout,
   withMachines,
   withRequest,
@@ -141,6 +142,9 @@ const resize: Command = async ({ parts, local, plans, options }) => {
       nodes: undefined,
     });
   });
+  if (replicas !== undefined) {
+    for (const line of replicasWarnings(plan)) parts.screen.line(line);
+  }
   return [plan, "The cluster is resized, and all replicas are in sync."];
 };
 

@@ -176,6 +176,15 @@ export function withMachines(
   };
 }
 
+/** For an operator who has asked for more replicas than the machines can hold; otherwise empty. */
+export function replicasWarnings({ machines, replicas }: Plan): string[] {
+  return machines[0] === LOCAL || replicas < machines.length ? [] : [
+    `A machine holds one copy of a shard, so ${replicas} replicas need ${
+      replicas + 1
+    } machines. Until more join, a shard has ${machines.length} copies.`,
+  ];
+}
+
 export function withProgress(plan: Plan, lines: readonly string[]): Plan {
   const { progress } = plan;
   return {

@@ -5,6 +5,7 @@ import {
   firstPlan,
   machineOf,
   numberOf,
+  replicasWarnings,
   withMachines,
 } from "../../../../src/tools/machine/plan.ts";
 
@@ -107,4 +108,12 @@ Deno.test("any sequence of changes leaves the machines even, and takes no copy t
     seed: 97,
     numRuns: 300,
   });
+});
+
+Deno.test("more replicas than the machines can hold get a warning", () => {
+  const warningsOf = (machines, replicas) =>
+    replicasWarnings(firstPlan(machines, replicas, {})).join();
+  assert.match(warningsOf([..."abc"], 3), /need 4 machines.* has 3 copies/);
+  assert.equal(warningsOf([..."abc"], 2), "");
+  assert.equal(warningsOf(["local"], 2), "");
 });
