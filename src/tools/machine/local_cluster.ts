@@ -101,7 +101,7 @@ export class LocalCluster implements NamedCluster {
     const folder = this.nodes[0].settings.clusterCertificates;
     if (folder === null) return { kind: "tcp", host, port };
     const [authority, certificate, key] = Object
-      .values(certificatePaths(decodeText(folder)!))
+      .values(certificatePaths(folder))
       .map((path) => readTextFile(this.#access.files, path));
     return {
       ...{ kind: "tls", host, port } as const,

@@ -161,7 +161,7 @@ class Machine {
 }
 
 class Site {
-  directory = Deno.makeTempDirSync({ prefix: "aikv-machines-" });
+  directory = Deno.makeTempDirSync({ prefix: "aikv-machines-é-" });
 
   /** Has three first machines, some spare ones, and that of the applications. */
   constructor(spareCount) {
