@@ -21,6 +21,7 @@ import {
   progressSince,
   replicasWarnings,
   type Rollout,
+  rolloutName,
   withMachines,
   withRequest,
 } from "./plan.ts";
@@ -96,10 +97,13 @@ export async function followPlan(
       if (isMoving) progressMs = lookedMs;
     }
     if (clock.monotonicMs() - progressMs <= waitMs) continue;
+    const rollout = plan.rollout
+      ? `, also with the ${rolloutName(plan.rollout)}`
+      : "";
     throw new AdminError(
       `No progress for ${
         waitMs / 1000
-      } s. The supervisors keep trying; aikv-cluster status shows what is down. ${reason}`,
+      } s. The supervisors keep trying${rollout}; aikv-cluster status shows what is down. ${reason}`,
     );
   }
 }
@@ -128,7 +132,7 @@ const resize: Command = async ({ parts, local, plans, options }) => {
   }
   if (given !== undefined) await requireRoom(parts, given);
   const present = given ?? servingShards(await discoverCluster(parts)).length;
-  const plan = await plans.update((old) => {
+  const plan = await plans.request((old) => {
     const shards = given ?? (old.change?.shards ?? present) + Number(isAdding);
     const plan = { ...old, replicas: replicas ?? old.replicas };
     const { facts } = local.folder;
@@ -155,7 +159,7 @@ const removeMachine: Command = async ({ local, plans, options }) => {
   const { port } = addressOfMachine(local.folder.facts.own);
   const going = parseMachines("--machine", options.required("machine"), port);
   const acceptsDataLoss = options.isYes("accept-data-loss");
-  const plan = await plans.update((old) => {
+  const plan = await plans.request((old) => {
     const { machines, leaving } = old;
     const unknown = going
       .find((one) => !machines.includes(one) && !leaving.includes(one));
@@ -177,7 +181,7 @@ const removeMachine: Command = async ({ local, plans, options }) => {
 
 /** One that is under way already is followed, so that an interrupted command can be run again. */
 function roll(plans: PlanStore, secret: Rollout["secret"]): Promise<Plan> {
-  return plans.update((plan) => {
+  return plans.request((plan) => {
     const { rollout } = plan;
     if (rollout === undefined) {
       return {
@@ -186,9 +190,10 @@ function roll(plans: PlanStore, secret: Rollout["secret"]): Promise<Plan> {
       };
     }
     if (rollout.secret?.fingerprint === secret?.fingerprint) return plan;
-    const other = rollout.secret ? "change of the secret" : "restart";
     throw new AdminError(
-      `A ${other} is under way, and must end first. aikv-cluster status shows what it waits for.`,
+      `A ${
+        rolloutName(rollout)
+      } is under way, and must end first. aikv-cluster status shows what it waits for.`,
     );
   });
 }

@@ -77,6 +77,8 @@ export interface Plan {
   readonly discarded: readonly NodeName[];
   /** Nodes that were removed by name. Their directories stay, so their numbers are taken. */
   readonly retired: readonly NodeName[];
+  /** It tells a command that has lost the answer whether its edit was made. */
+  readonly requestId?: string;
   readonly change?: Change;
   readonly rollout?: Rollout;
   /** The machine that carries out the change, and a counter that shows it to be alive. */
@@ -200,6 +202,10 @@ export function withProgress(plan: Plan, lines: readonly string[]): Plan {
 export function progressSince(earlier: Plan, { progress }: Plan): string[] {
   const count = progress.count - earlier.progress.count;
   return count > 0 ? progress.lines.slice(-count) : [];
+}
+
+export function rolloutName({ secret }: Rollout): string {
+  return secret ? "change of the secret" : "restart";
 }
 
 /** Whether nothing is under way. */

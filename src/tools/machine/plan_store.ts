@@ -4,6 +4,7 @@
  */
 
 import { fromText } from "../../base/byte_string.ts";
+import { randomId } from "../../base/random_id.ts";
 import { readTextFile } from "../../base/text_file.ts";
 import { parseStoreAddress } from "../../cluster/metadata_store/address.ts";
 import { openStore } from "../../cluster/metadata_store/open_store.ts";
@@ -20,6 +21,9 @@ const KEY = "plan";
 const FORMAT = 1;
 const ATTEMPTS_MAX = 20;
 const RETRY_MS = 25;
+/** It outlasts a member that falls silent, and the election of etcd's next leader. */
+const REQUEST_MS_MAX = 15_000;
+const REQUEST_RETRY_MS = 250;
 
 /** The value of `cluster-store` for etcd on these machines; the own one comes first, since it fails only with the node. */
 function storeOn(
@@ -113,6 +117,25 @@ export class PlanStore {
       if (problem === undefined) return next;
       if (attempt === ATTEMPTS_MAX) throw new StoreError(problem);
       await this.#access.sleep(RETRY_MS);
+    }
+  }
+
+  /** Makes a command's edit exactly once, also if etcd's answer to it is lost. */
+  async request(edit: (plan: Plan) => Plan): Promise<Plan> {
+    const { clock, random, sleep } = this.#access;
+    const requestId = randomId(random);
+    const endMs = clock.monotonicMs() + REQUEST_MS_MAX;
+    const editOnce = (plan: Plan): Plan => {
+      const edited = plan.requestId === requestId ? plan : edit(plan);
+      return edited === plan ? plan : { ...edited, requestId };
+    };
+    for (;; await sleep(REQUEST_RETRY_MS)) {
+      try {
+        return await this.update(editOnce);
+      } catch (error) {
+        const isLate = clock.monotonicMs() > endMs;
+        if (isLate || !(error instanceof StoreError)) throw error;
+      }
     }
   }
 

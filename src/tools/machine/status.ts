@@ -3,7 +3,7 @@
 import { type Finding, problem } from "../cluster_admin/findings.ts";
 import { isReport, nameOf, type Report } from "../cluster_admin/survey.ts";
 import type { LocalCluster } from "./local_cluster.ts";
-import { isSettled, type Plan, without } from "./plan.ts";
+import { isSettled, type Plan, rolloutName, without } from "./plan.ts";
 import { replicationProblem } from "./readiness.ts";
 
 const HEADINGS = ["node", "port", "pid", "role", "slots", "keys", "memory"];
@@ -72,11 +72,10 @@ function planFindings(plan: Plan): Finding[] {
   if (isSettled(plan)) return [];
   const { change, rollout, machines, discarded, progress } = plan;
   const [next] = without(machines, rollout?.done ?? []);
-  const kind = rollout?.secret ? "change of the secret" : "restart";
   const text = change
     ? "A change of the cluster is under way"
     : rollout
-    ? `A ${kind} is under way, and it is the turn of ${next}`
+    ? `A ${rolloutName(rollout)} is under way, and it is the turn of ${next}`
     : `These nodes have yet to be deleted: ${discarded.join(", ")}`;
   const last = progress.lines.at(-1)?.replace(/\.$/, "");
   return [problem(text, last ?? "It needs every machine's supervisor")];
