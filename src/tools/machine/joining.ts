@@ -1,5 +1,6 @@
 /** How a machine without a cluster founds one with the others, or joins theirs. */
 
+import { fromText } from "../../base/byte_string.ts";
 import { parseStoreAddress } from "../../cluster/metadata_store/address.ts";
 import { StoreError } from "../../cluster/metadata_store/store.ts";
 import { AdminError } from "../cluster_admin/parts.ts";
@@ -193,13 +194,14 @@ async function adoptSettings(
 ): Promise<void> {
   const { nodeFiles, facts } = folder;
   const { settings } = local.nodes[0];
-  const store = facts.hasEtcd ? storeOf(folder, plan) : settings.clusterStore;
+  const former = fromText(settings.clusterStore);
+  const store = facts.hasEtcd ? storeOf(folder, plan) : former;
   const isDerived = settings.requirepass === nodeFiles.defaultPassword;
   const password = isDerived && member &&
       await settingOf(local, member, "requirepass") || settings.requirepass;
   if (password !== settings.requirepass) {
     nodeFiles.writeDefaults([["requirepass", password!]], true);
-  } else if (store === settings.clusterStore) return;
+  } else if (store === former) return;
   nodes.configure([["cluster-store", store]]);
   nodes.restart(1);
 }

@@ -4,7 +4,7 @@
  */
 
 import { DEFAULT_USER, hashPassword } from "../../acl/mod.ts";
-import { toText, trimAscii } from "../../base/byte_string.ts";
+import { trimAscii } from "../../base/byte_string.ts";
 import type { Files } from "../../base/interfaces.ts";
 import { readTextFile } from "../../base/text_file.ts";
 import {
@@ -59,10 +59,9 @@ export function passwordDirectives(
     (directivesIn(oldText).findLast(([name]) => name === "requirepass")
       ?.[1] ?? "");
   if (isChanged && aclfile !== "") {
-    const path = toText(aclfile);
     checkAclFile(
       files,
-      path.startsWith("/") ? path : `${directory}/${path}`,
+      aclfile.startsWith("/") ? aclfile : `${directory}/${aclfile}`,
       requirepass,
     );
   }

@@ -45,7 +45,7 @@ const OUTAGE_MARGIN_MS = 3000;
 const VERSION_LEAP = 1_000_000;
 
 /** A node that answers only with an error runs all the same. */
-function isAlive(answer: Report | ProbeFailure): boolean {
+export function isAlive(answer: Report | ProbeFailure): boolean {
   return isReport(answer) || hasOtherSecret(answer) ||
     answer.refusal !== undefined;
 }

@@ -203,15 +203,15 @@ Deno.test("one process at a time has the folder", () => {
 Deno.test("--requirepass is refused if an ACL file contradicts it", () => {
   const files = new MemoryFiles();
   files.put(
-    "/users.acl",
+    "/é.acl",
     new TextEncoder().encode("user default on >old +@all\n"),
   );
   const folder = startIn(files, {
-    directives: [["aclfile", "/users.acl"], ["requirepass", "old"]],
+    directives: [["aclfile", "/\xc3\xa9.acl"], ["requirepass", "old"]],
   });
   assert.throws(
     () => startIn(files, { directives: [["requirepass", "new"]] }),
-    /contradicts the default user in .users.acl/,
+    /contradicts the default user in .é.acl/,
   );
   assert.deepEqual(settingsOf(folder).map((one) => one.masterauth), [
     "old",
