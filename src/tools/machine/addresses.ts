@@ -25,7 +25,9 @@ export function parseMachines(
   list: string,
   port: number,
 ): MachineName[] {
-  const machines = list.split(",").map((text) =>
+  const texts = list.split(",");
+  if (texts.includes("")) throw new UsageError(`${option} has an empty entry`);
+  const machines = texts.map((text) =>
     canonical(
       option,
       parseAddress(option, /:\d*$/.test(text) ? text : `${text}:${port}`),

@@ -143,6 +143,9 @@ export const DIRECTORY = "aikv-cluster";
 /** As many as Redis Cluster is made for. */
 const NODES_MAX = 1000;
 
+/** All nodes read the same such file, although each runs in its own directory. */
+const TLS_FILE = /^tls-.*-(?:file|dir)$/;
+
 /** Settings that every node has to itself, or that make it a node of this cluster. */
 const OWN_SETTINGS: Readonly<Record<string, string>> = {
   "cluster-enabled": "Cluster mode is always enabled",
@@ -233,6 +236,8 @@ function splitOptions(
         throw new UsageError(`--${name} requires a value`);
       }
       own.set(name, toText(values[0]));
+    } else if (TLS_FILE.test(name)) {
+      directives.push([name, ...values.map((one) => one && absolute(one))]);
     } else directives.push(directive);
   }
   if (own.has("dir")) checkDirectory?.(own.get("dir")!.trim());

@@ -154,7 +154,7 @@ Deno.test("a wrong command line is refused before anything is written", () => {
     "--port 7000": /requires --machines/,
     "--machines 10.0.0.1,10.0.0.3": /None of .* is this machine/,
     "--machines 10.0.0.2,10.0.0.2:6379": /listed twice/,
-    "--machines 10.0.0.2,": /expects HOST:PORT/,
+    "--machines 10.0.0.2,": /has an empty entry/,
     "--machines 10.0.0.2,1.2.3.4.5": /not a valid host/,
     [`${MACHINES} --bind 127.0.0.1`]: /--bind must include 10.0.0.2/,
     [`${MACHINES} --shards 2 --tls-port 6380`]: /at least 2 apart/,
