@@ -11,7 +11,7 @@
 #
 # docs/operating/containers.md says more, and on what it was tried.
 
-FROM denoland/deno:debian-2.9.10 AS build
+FROM denoland/deno:debian-2.9.11 AS build
 WORKDIR /app
 COPY deno.json deno.lock ./
 COPY asm ./asm
@@ -23,7 +23,7 @@ COPY console ./console
 COPY src ./src
 RUN deno task build
 
-FROM denoland/deno:debian-2.9.10
+FROM denoland/deno:debian-2.9.11
 LABEL org.opencontainers.image.title="AiKv" \
       org.opencontainers.image.description="A Redis-compatible key-value server on Deno and WebAssembly" \
       org.opencontainers.image.version="0.7.0" \

@@ -4,7 +4,7 @@
  */
 
 /** The version in `.dvmrc`. */
-export const TESTED_VERSION = "2.9.10";
+export const TESTED_VERSION = "2.9.11";
 
 /** The calls with which streams bypass `Deno.Conn` (docs/internals/decisions/0012). */
 export interface RuntimeCore {
