@@ -60,9 +60,9 @@ export function hasOtherSecret({ problem }: ProbeFailure): boolean {
 /** Why a node has given no report, in the terms of `serve`. */
 export function problemOf(answer: ProbeFailure): string {
   const { address, problem } = answer;
-  return hasOtherSecret(answer)
-    ? `${addressText(address)} has another secret`
-    : problem;
+  if (!hasOtherSecret(answer)) return problem;
+  const doubt = problem.includes("may have been") ? ", or is stopping" : "";
+  return `${addressText(address)} has another secret${doubt}`;
 }
 
 export function knowsCluster(answer: Answer): answer is Report {

@@ -28,6 +28,12 @@ Deno.test("a node that answers with an error is not taken for lost", async () =>
   for (const text of ["LOADING the dataset", "BUSY with a script"]) {
     assert.ok((await rivalAt(refusing("INFO", text))).problem.includes(text));
   }
+  const closing = await rivalAt(() =>
+    Promise.reject(
+      new ConnectError("the client certificate may have been rejected"),
+    )
+  );
+  assert.match(problemOf(closing), /has another secret, or is stopping$/);
   const absent = () => Promise.reject(new ConnectError("Connection refused"));
   assert.equal(await rivalAt(absent), undefined);
 });
