@@ -38,6 +38,10 @@ export function writeTiers(out: InfoOutput, services: Services): void {
   out.field("aikv_second_tier_dirty_bytes", x.tierDirtyBytes());
   out.field("aikv_tier_promotions", x.tierPromotions() - atReset.promotions);
   out.field("aikv_tier_demotions", x.tierDemotions() - atReset.demotions);
+  out.field(
+    "aikv_compression_enabled",
+    services.config.values.maxmemoryCompression ? 1 : 0,
+  );
   // Whether the latest sample has compressed well enough.
   out.field("aikv_compression_effective", x.tierCompressionPays() ? 1 : 0);
   out.field("aikv_compression_input_bytes", x.tierPlainBytes());

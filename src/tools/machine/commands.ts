@@ -6,7 +6,7 @@ import { discoverCluster } from "../cluster_admin/discovery.ts";
 import type { Options } from "../cluster_admin/options.ts";
 import { AdminError, type AdminParts } from "../cluster_admin/parts.ts";
 import { servingShards } from "../cluster_admin/resharding.ts";
-import { lackOfRoom } from "../cluster_admin/room.ts";
+import { lackOfRoomIn } from "../cluster_admin/room.ts";
 import { ask, isMovingData } from "../cluster_admin/survey.ts";
 import { readSecrets } from "../common/secret_file.ts";
 import { addressOfMachine, parseMachines } from "./addresses.ts";
@@ -116,7 +116,7 @@ async function requireRoom(parts: AdminParts, shards: number): Promise<void> {
   const serving = view?.servingShards ?? [];
   const masters = view?.reportsOf(serving.map(({ master }) => master)) ?? [];
   if (masters.length < serving.length || masters.some(isMovingData)) return;
-  const lack = lackOfRoom(masters.slice(0, shards), masters.slice(shards));
+  const lack = lackOfRoomIn(masters, shards);
   if (lack !== undefined) throw new AdminError(`${lack}.`);
 }
 

@@ -135,7 +135,12 @@ Deno.test("a local cluster is resized and restarted under load, and deletes the 
 
 Deno.test("a shrink that cannot fit is refused, and changes nothing", async () => {
   await withCluster(["--nodes", "2"], async (clients, folder) => {
-    const limit = (size) => clients.call("CONFIG", "SET", "maxmemory", size);
+    const limit = async (size) => {
+      for (const port of [clients.port, clients.port + 1]) {
+        using node = await clients.connect(port);
+        await node.call("CONFIG", "SET", "maxmemory", size);
+      }
+    };
     for (const key of KEYS) await clients.call("SETRANGE", key, 500_000, "x");
     await limit("20mb");
     const lack = /take \d+ MB, and the shards that stay have \d+ MB free/;
