@@ -50,10 +50,14 @@ export function fill(port: number, step: Fill): LoadResult {
   const { send, replies, mayMiss } = step;
   const operations = [{ send, replies, mayMiss }];
   const { bytesMax } = new Mix(operations, variables);
-  using load = new Load([{ port }], { variables, operations }, {
-    connections: step.isOrdered ? 1 : CONNECTIONS,
-    pipeline: Math.min(PIPELINE_MAX, Math.ceil(PIPELINE_BYTES / bytesMax)),
-  });
+  using load = new Load(
+    [{ port }],
+    { variables, operations },
+    {
+      connections: step.isOrdered ? 1 : CONNECTIONS,
+      pipeline: Math.min(PIPELINE_MAX, Math.ceil(PIPELINE_BYTES / bytesMax)),
+    },
+  );
   return load.run({ operations: step.times ?? repeats });
 }
 

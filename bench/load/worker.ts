@@ -30,9 +30,9 @@ scope.onmessage = ({ data: [job, stop] }): void => {
     stallMs = Math.max(stallMs, ms - (lastMs - beforeMs));
   };
   scope.postMessage(undefined);
-  const result = load.run({ seconds: SECONDS_MAX, perSecond, isClosedLoop }, {
-    onPoll: () => Atomics.load(stop, 0) !== 0,
-    onRoundTrip,
-  });
+  const result = load.run(
+    { seconds: SECONDS_MAX, perSecond, isClosedLoop },
+    { onPoll: () => Atomics.load(stop, 0) !== 0, onRoundTrip },
+  );
   scope.postMessage({ ...result, stallMs });
 };

@@ -68,7 +68,7 @@ export function logRatiosOf({ sides }: Row): Map<string, number[]> {
 function suspectFiguresOf(row: Row): string[] {
   return [...logRatiosOf(row)].filter(([, logs]) =>
     percentOf(mean(logs) + CLEARING_ERRORS * standardError(logs)) >
-      TOLERANCE_PERCENT
+    TOLERANCE_PERCENT
   ).map(([figure]) => figure);
 }
 
@@ -87,7 +87,7 @@ function openFiguresOf(row: Row, repeated: readonly Row[]): string[] {
   return suspectFiguresOf(row).filter((figure) =>
     samplesOf(nameOf(row), figure, [row, ...repeated])
       .filter((sample) => percentOf(sample) <= TOLERANCE_PERCENT).length <
-      CLEARING_RUNS
+    CLEARING_RUNS
   );
 }
 

@@ -213,9 +213,8 @@ async function* measure(
     await naming(side, async () => {
       const { profile = {} } = workload;
       // Several sides may share one deployment.
-      const isFirst = side === sides.find(({ servers }) =>
-        servers[0] === server
-      );
+      const isFirst =
+        side === sides.find(({ servers }) => servers[0] === server);
       // The rest of the profile would only make loading slower.
       await applyProfile(server, memoryLimitOf(profile), stack);
       if (!hasData && isFirst) loadData(endpointOf(side).port, workload.data);

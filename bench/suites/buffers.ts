@@ -54,10 +54,11 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
     async run(server, _sockets, { scaled }): Promise<void> {
       await server.call("SETRANGE", LARGE, 2e6, "v");
       const operations = [{ send: `GET ${LARGE}` }, { send: "SET small v" }];
-      using load = new Load([server], { variables: {}, operations }, {
-        connections: 50,
-        pipeline: 1,
-      });
+      using load = new Load(
+        [server],
+        { variables: {}, operations },
+        { connections: 50, pipeline: 1 },
+      );
       load.run({ operations: scaled(2000) });
     },
   },

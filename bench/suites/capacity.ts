@@ -189,10 +189,14 @@ async function measureHitRatio(
     ...["--maxmemory", `${mib}mb`, "--maxmemory-policy", "allkeys-lru"],
   ]);
   const onMiss = { send: `SET ${KEY} <text:${bytes}>` };
-  using load = new Load([{ port: server.port }], {
-    variables: keys(5 * capacity, { zipf: 0.8 }),
-    operations: [{ send: `GET ${KEY}`, expect: `$${bytes}`, onMiss }],
-  }, { connections: 4, pipeline: 64 });
+  using load = new Load(
+    [{ port: server.port }],
+    {
+      variables: keys(5 * capacity, { zipf: 0.8 }),
+      operations: [{ send: `GET ${KEY}`, expect: `$${bytes}`, onMiss }],
+    },
+    { connections: 4, pipeline: 64 },
+  );
   load.run({ operations: 3 * capacity });
   if (!(await server.info()).evicted_keys) {
     throw new Error("the cache is not full");

@@ -109,12 +109,15 @@ function withAndWithoutBackup(engine: string): Lineup {
       "the backup did not start",
       BACKUP_START_SECONDS_MAX,
     );
-    return [{
-      title: `${program.title} with backup`,
-      isPeer: false,
-      servers: [archived],
-      afterRound: async () => ({ "age of the backup, s": await age() }),
-    }, { title: "without", isPeer: true, servers: [plain] }];
+    return [
+      {
+        title: `${program.title} with backup`,
+        isPeer: false,
+        servers: [archived],
+        afterRound: async () => ({ "age of the backup, s": await age() }),
+      },
+      { title: "without", isPeer: true, servers: [plain] },
+    ];
   };
 }
 

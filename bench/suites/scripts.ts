@@ -14,9 +14,10 @@ const FUNCTIONS: Readonly<Record<string, string>> = {
 const LIBRARY = `#!lua name=bench
 local STEP = 7
 local function add(a, b) return a + b end
-` + Object.entries(FUNCTIONS).map(([name, body]) =>
-  `redis.register_function('${name}', function(keys, args) ${body} end)`
-).join("\n");
+` +
+  Object.entries(FUNCTIONS).map(([name, body]) =>
+    `redis.register_function('${name}', function(keys, args) ${body} end)`
+  ).join("\n");
 
 const LOOPS: Readonly<Record<string, string>> = {
   "numbers": "local s = 0 for i = 1, 5000000 do s = s + i % 7 end return s",

@@ -43,11 +43,13 @@ export function warningsOf(info: Info): string[] {
       maxmemory > 0 && !hasLsmEngine(info),
       `maxmemory is larger than ${limit}.`,
     );
-  } else {warnOfMemory(
+  } else {
+    warnOfMemory(
       "Memory is",
       shareOf("used_memory", "maxmemory"),
       "maxmemory",
-    );}
+    );
+  }
   const clients = shareOf("connected_clients", "maxclients");
   warn(
     clients >= CLIENTS_SHARE,

@@ -129,9 +129,10 @@ class BrowserPlace implements Place {
       const beginning = { name, options: cloneable(options), inherited, files };
       const begun = begin(worker, beginning, this.#options);
       const { timeout = Infinity } = options;
-      isOwner = await (timeout && timeout < 2 ** 31
-        ? within(begun, timeout, undefined)
-        : begun);
+      isOwner =
+        await (timeout && timeout < 2 ** 31
+          ? within(begun, timeout, undefined)
+          : begun);
     } finally {
       if (!isOwner) terminate();
     }

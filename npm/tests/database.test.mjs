@@ -355,8 +355,8 @@ for (const [engine, config] of Object.entries(ENGINES)) {
       const holder = program(
         `import { open } from "aikv";
       const db = await open(${JSON.stringify(directory)}, ${
-          JSON.stringify({ config, exclusive: true })
-        });
+        JSON.stringify({ config, exclusive: true })
+      });
       console.log(await db.call("SET", "k", "v"));
       await db.call("BLPOP", "never", 0);`,
         { PATH: "/nonexistent" },

@@ -21,10 +21,10 @@ for (const names of [["aikv", "aikv-earlier"], ["aikv-earlier", "aikv"]]) {
       const ioredis = new Redis(db.ioredis).on("error", () => {});
       const nodeRedis = await createClient({ socket: await db.socket() })
         .on("error", () => {}).connect();
-      assert.deepEqual([await ioredis.incr("n"), await nodeRedis.incr("n")], [
-        1,
-        2,
-      ]);
+      assert.deepEqual(
+        [await ioredis.incr("n"), await nodeRedis.incr("n")],
+        [1, 2],
+      );
       await db.select(20);
       const popped = db.blpop("l", 0);
       assert.deepEqual(await db.transaction([["RPUSH", "l", "a"]]), [1]);

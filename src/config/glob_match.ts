@@ -88,7 +88,7 @@ function afterSet(pattern: string, start: number, byte: number): number {
     // The ends of a range may come in either order.
     isMember ||=
       (byte - pattern.charCodeAt(first)) * (byte - pattern.charCodeAt(last)) <=
-        0;
+      0;
     at = last + 1;
   }
   return isMember === isComplement ? MISMATCH : Math.min(at + 1, length);

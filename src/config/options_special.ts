@@ -221,21 +221,26 @@ function parseBind(args: readonly string[]): Parsed<readonly string[]> {
 
 /** Options with a format of their own. */
 export const SPECIAL_OPTIONS = [
-  special("dir", "Working directory, which holds the data files.", {
-    default: (): string => ".",
-    parse: (args, context) => {
-      if (args.length !== 1) return WRONG_COUNT;
-      const path = decodeText(untilNul(args[0]));
-      if (path === undefined) return { error: "the path is not valid UTF-8" };
-      const error = context.changeDirectory(path);
-      return error ? { error } : { value: context.currentDirectory() };
+  special(
+    "dir",
+    "Working directory, which holds the data files.",
+    {
+      default: (): string => ".",
+      parse: (args, context) => {
+        if (args.length !== 1) return WRONG_COUNT;
+        const path = decodeText(untilNul(args[0]));
+        if (path === undefined) return { error: "the path is not valid UTF-8" };
+        const error = context.changeDirectory(path);
+        return error ? { error } : { value: context.currentDirectory() };
+      },
+      format: fromText,
+      rewrite: (path) => [{
+        line: `dir ${quoteArgument(fromText(path))}`,
+        isForced: true,
+      }],
     },
-    format: fromText,
-    rewrite: (path) => [{
-      line: `dir ${quoteArgument(fromText(path))}`,
-      isForced: true,
-    }],
-  }, { isProtected: true, isDeniedLoading: true }),
+    { isProtected: true, isDeniedLoading: true },
+  ),
   special(
     "save",
     "Save points, as pairs of seconds and changes: an RDB snapshot is saved once that much time has passed and at least that many changes were made. An empty string disables them.",

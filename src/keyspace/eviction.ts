@@ -204,12 +204,12 @@ function isTolerable(
   return keyspace.engine === undefined && hasEvictingPolicy(settings) &&
     keyspace.core.x.evictMetBlessed() !== 0 &&
     bytesOver(
-        keyspace,
-        Math.min(
-          settings.maxmemory * BLESSED_SHARE_MAX,
-          keyspace.capacity.systemBytesMax,
-        ),
-      ) === 0;
+      keyspace,
+      Math.min(
+        settings.maxmemory * BLESSED_SHARE_MAX,
+        keyspace.capacity.systemBytesMax,
+      ),
+    ) === 0;
 }
 
 function evictKeys(

@@ -134,9 +134,11 @@ export class SlotKeys {
   resumePins(slots: readonly number[] | "all"): void {
     if (this.#pinCount === 0) return;
     if (slots === "all") this.#writeStates();
-    else {for (const slot of slots) {
+    else {
+      for (const slot of slots) {
         this.#writeState(slot, this.#pins[slot] === 1);
-      }}
+      }
+    }
   }
 
   #writeState(slot: number, isPinned: boolean): void {

@@ -141,9 +141,8 @@ export class MockS3 {
         one.startsWith(name) && one > after
       ).sort();
       const page = names.slice(0, pageSize);
-      const ListBucketResult = page.map((Key) =>
-        xml({ Contents: { Key } })
-      ).join("") +
+      const ListBucketResult =
+        page.map((Key) => xml({ Contents: { Key } })).join("") +
         xml({
           IsTruncated: names.length > pageSize,
           NextContinuationToken: page.at(-1),

@@ -32,11 +32,11 @@ Deno.test("the scale multiplies counts and divides strides, and neither falls be
 
 Deno.test("a scale below 1 selects samples, and keeps necessary counts", () => {
   for (
-    const [scale, ...expected] of [["0.25", 6, "part"], ["", 6, "whole"], [
-      "3",
-      18,
-      "whole",
-    ]]
+    const [scale, ...expected] of [
+      ["0.25", 6, "part"],
+      ["", 6, "whole"],
+      ["3", 18, "whole"],
+    ]
   ) {
     withVariables({ AIKV_TEST_SCALE: scale }, () => {
       assert.deepEqual([scaledUp(6), sampled("whole", "part")], expected);

@@ -51,10 +51,10 @@ async function stateOf(server) {
 
 // The first two releases write the same formats.
 for (
-  const release of sampled(["c51d6d7", "acacf855", "dc183fd2"], [
-    "c51d6d7",
-    "dc183fd2",
-  ])
+  const release of sampled(
+    ["c51d6d7", "acacf855", "dc183fd2"],
+    ["c51d6d7", "dc183fd2"],
+  )
 ) {
   Deno.test(`power cuts while the store of ${release} is converted lose no key and no document`, () =>
     simulate(async (world) => {

@@ -157,13 +157,14 @@ for (const [index, engine] of ENGINES.entries()) {
         ...[...engine, "--appendfsync", "always", "--save", ""],
         ...["--busy-reply-threshold", "10", "--lua-compile", "no"],
       ];
-      const shard = new ClusterShard(directory, [options, options], [
-        ...[
+      const shard = new ClusterShard(
+        directory,
+        [options, options],
+        [...[
           "--cluster-store",
           `etcd://${new URL(etcd.endpoints[0]).host}/shard`,
-        ],
-        ...["--cluster-secret", "a secret of these nodes"],
-      ]);
+        ], ...["--cluster-secret", "a secret of these nodes"]],
+      );
       let step = "start";
       try {
         await shard.start();

@@ -21,12 +21,15 @@ export function assertOnlyKnown(
   known: readonly KnownDifference[],
 ): void {
   const reasons = known.filter(({ from = server }) => from === server);
-  assert.deepEqual({
-    unexplained: differences.filter((one) =>
-      !reasons.some(({ is }) => is.test(one))
-    ),
-    outdated: reasons.filter(({ is, isOptional }) =>
-      !isOptional && !differences.some((one) => is.test(one))
-    ).map(({ why }) => why),
-  }, { unexplained: [], outdated: [] });
+  assert.deepEqual(
+    {
+      unexplained: differences.filter((one) =>
+        !reasons.some(({ is }) => is.test(one))
+      ),
+      outdated: reasons.filter(({ is, isOptional }) =>
+        !isOptional && !differences.some((one) => is.test(one))
+      ).map(({ why }) => why),
+    },
+    { unexplained: [], outdated: [] },
+  );
 }

@@ -174,10 +174,11 @@ redisTest("CLIENT REPLY, QUIT and pipelines end alike", async (context) => {
       ["CLIENT", "REPLY", "ON"],
       ["PING"],
     ],
-    "skipping one reply": [["CLIENT", "REPLY", "SKIP"], ["PING"], [
-      "ECHO",
-      "a",
-    ]],
+    "skipping one reply": [
+      ["CLIENT", "REPLY", "SKIP"],
+      ["PING"],
+      ["ECHO", "a"],
+    ],
     "skip twice": [
       ["CLIENT", "REPLY", "SKIP"],
       ["CLIENT", "REPLY", "SKIP"],

@@ -84,10 +84,11 @@ interoperabilityTest(
       `${pair.reference.directory}/dump.rdb`,
     );
     for (
-      const [wholeBytesMax, pieceBytesMax] of [[2 ** 20, 2 ** 20], [0, 100], [
-        100,
-        5000,
-      ]]
+      const [wholeBytesMax, pieceBytesMax] of [
+        [2 ** 20, 2 ** 20],
+        [0, 100],
+        [100, 5000],
+      ]
     ) {
       const what = `seed ${seed}, ${wholeBytesMax}, ${pieceBytesMax}`;
       const commands = commandsOf(

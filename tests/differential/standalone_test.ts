@@ -145,10 +145,13 @@ Deno.test("modules may not be loaded unless the configuration says so, but liste
       await errorOf(client, "module load x"),
       /^ERR MODULE command not allowed\. If the enable-module-command option/,
     );
-    const modules = [["ReJSON", 80800], ["vectorset", 1], ["bf", 80800], [
-      "search",
-      80800,
-    ], ["timeseries", 80800]].map((
+    const modules = [
+      ["ReJSON", 80800],
+      ["vectorset", 1],
+      ["bf", 80800],
+      ["search", 80800],
+      ["timeseries", 80800],
+    ].map((
       [name, version],
     ) => ["name", name, "ver", version, "path", "", "args", []]);
     assert.deepEqual(await client.call("MODULE", "LIST"), modules);

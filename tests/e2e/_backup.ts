@@ -258,12 +258,10 @@ export class Ledger implements AsyncDisposable {
     for (const [tag, writes] of this.#writes) {
       let text: string | undefined;
       await until(`${tag} is read`, async () => {
-        const reads = [["GET", `${tag}count`], [
-          "LRANGE",
-          `${tag}list`,
-          "0",
-          "-1",
-        ]];
+        const reads = [
+          ["GET", `${tag}count`],
+          ["LRANGE", `${tag}list`, "0", "-1"],
+        ];
         return (text = await router.transact(tag, reads)) !== undefined;
       });
       const [count = "0", ...ids] = text!.match(/^\d+(?=\r)/gm) ?? [];

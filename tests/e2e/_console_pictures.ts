@@ -50,11 +50,10 @@ async function fill(client: RespClient): Promise<void> {
       id,
       status: "paid",
       total: 59.7,
-      items: [{ sku: "TEA-021", quantity: 2, price: 19.9 }, {
-        sku: "CUP-104",
-        quantity: 1,
-        price: 19.9,
-      }],
+      items: [
+        { sku: "TEA-021", quantity: 2, price: 19.9 },
+        { sku: "CUP-104", quantity: 1, price: 19.9 },
+      ],
       shipping: { method: "standard", country: "IT" },
     };
     await client.call(

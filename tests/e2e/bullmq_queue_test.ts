@@ -133,11 +133,11 @@ const STEPS: Steps = {
 
   "scheduled jobs come as often as asked, until removed": async (bench) => {
     const queue = bench.queue("scheduled");
-    await queue.upsertJobScheduler("tick", { every: 60, limit: 3 }, {
-      name: "tick",
-      data: { from: "template" },
-      opts: { attempts: 2 },
-    });
+    await queue.upsertJobScheduler(
+      "tick",
+      { every: 60, limit: 3 },
+      { name: "tick", data: { from: "template" }, opts: { attempts: 2 } },
+    );
     const start = new Date(Date.now() + 3_600_000);
     const hourly = { pattern: "0 0 * * * *", startDate: start, tz: "UTC" };
     const far = await queue.upsertJobScheduler("far", hourly);

@@ -70,10 +70,12 @@ for (const isSecure of [false, true]) {
       await set("port", 0);
       await untilInfo(replica, `master_port:${tlsPort}\r`);
       await assert.rejects(set("tls-port", 0), /needs port or tls-port/);
-    } else {await assert.rejects(
+    } else {
+      await assert.rejects(
         set("port", 0),
         /replicas connect to this port/,
-      );}
+      );
+    }
     await master.call("CLIENT", "KILL", "TYPE", "replica");
     await master.call("SET", "key", "value");
     assert.equal(await master.call("WAIT", 1, 0), 1);

@@ -83,10 +83,10 @@ for (const RESP of [2, 3] as const) {
       assert.deepEqual(await client.hExpire("hash", "f", 100), [1]);
       assert.equal(await client.sAdd("set", ["x", "y"]), 2);
       assert.equal(await client.sCard("set"), 2);
-      await client.zAdd("zset", [{ score: 2, value: "n" }, {
-        score: 1.5,
-        value: "m",
-      }]);
+      await client.zAdd("zset", [
+        { score: 2, value: "n" },
+        { score: 1.5, value: "m" },
+      ]);
       assert.deepEqual(await client.zRangeWithScores("zset", 0, -1), [
         { value: "m", score: 1.5 },
         { value: "n", score: 2 },

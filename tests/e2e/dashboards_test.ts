@@ -55,10 +55,13 @@ async function metricsText(
 /** The same of a node of a cluster whose data are on disk. */
 async function nodeMetricsText(): Promise<string> {
   const store = await Deno.makeTempDir();
-  const text = await metricsText([
-    ...["--cluster-enabled", "yes", "--cluster-store", `file:${store}`],
-    ...["--storage-engine", "lsm"],
-  ], ["NOSUCH", "GET a"]);
+  const text = await metricsText(
+    [...["--cluster-enabled", "yes", "--cluster-store", `file:${store}`], ...[
+      "--storage-engine",
+      "lsm",
+    ]],
+    ["NOSUCH", "GET a"],
+  );
   await Deno.remove(store, { recursive: true });
   return text;
 }

@@ -103,9 +103,15 @@ tabsTest(
         const name of names.filter((one) => !/shutdown|wait|^b[lrz]/.test(one))
       ) {
         for (
-          const args of [[], ["k"], ["k", 1], ["k", 1, 1], ["HELP"], ["INFO"], [
-            "STATS",
-          ]]
+          const args of [
+            [],
+            ["k"],
+            ["k", 1],
+            ["k", 1, 1],
+            ["HELP"],
+            ["INFO"],
+            ["STATS"],
+          ]
         ) {
           const own = db.connect();
           await own.call(name, ...args).catch(() => {});

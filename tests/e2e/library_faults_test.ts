@@ -176,12 +176,13 @@ pageTest(
         const name of names.filter((one) => !/shutdown|wait|^b[lrz]/.test(one))
       ) {
         for (
-          const args of [["k"], ["k", "$", 1], ["k", 0], ["LIST"], [
-            "k",
-            "SCHEMA",
-            "t",
-            "TAG",
-          ]]
+          const args of [
+            ["k"],
+            ["k", "$", 1],
+            ["k", 0],
+            ["LIST"],
+            ["k", "SCHEMA", "t", "TAG"],
+          ]
         ) {
           const own = db.connect();
           await own.call(name, ...args).catch(() => {});
@@ -218,12 +219,10 @@ pageTest(
       const db = await aikv.open("data");
       await db.function("LOAD", library);
       await db.hset("h", "t", "running");
-      await db.transaction([["FT.CREATE", "i", "SCHEMA", "t", "TEXT"], [
-        "JSON.SET",
-        "j",
-        "$",
-        "[1]",
-      ]]);
+      await db.transaction([
+        ["FT.CREATE", "i", "SCHEMA", "t", "TEXT"],
+        ["JSON.SET", "j", "$", "[1]"],
+      ]);
       globalThis.snapshot = await db.snapshot();
       await db.close();
     }, LIBRARY);

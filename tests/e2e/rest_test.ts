@@ -26,11 +26,12 @@ Deno.test("commands in the path and as JSON, and the forms of replies", async ()
     '200 {"result":"AP8="}',
   );
   assert.equal(
-    await ask("/pipeline", [["SET", "k", "OK"], ["GET", "k"], ["INCR", "k"], [
-      "MGET",
-      "k",
-      "no",
-    ]], base64),
+    await ask("/pipeline", [
+      ["SET", "k", "OK"],
+      ["GET", "k"],
+      ["INCR", "k"],
+      ["MGET", "k", "no"],
+    ], base64),
     '200 [{"result":"OK"},{"result":"T0s="},{"error":"ERR value is not an integer or out of range"},{"result":["T0s=",null]}]',
   );
   assert.equal(
@@ -210,13 +211,10 @@ Deno.test("no state passes from one request to the next", async () => {
     assert.match(await ask("/", change), /^200 /, change[0]);
     await admin.call("SET", "k", "v");
     assert.match(
-      await ask("/multi-exec", [["GET", "k"], [
-        "HIMPORT",
-        "SET",
-        "h",
-        "fields",
-        1,
-      ]]),
+      await ask("/multi-exec", [
+        ["GET", "k"],
+        ["HIMPORT", "SET", "h", "fields", 1],
+      ]),
       /^200 \[{"result":"v"},{"error":/,
       change[0],
     );
@@ -341,9 +339,10 @@ Deno.test("a node of a cluster forwards", async () => {
     headers: bearer("app:p"),
     body: JSON.stringify([["MSET", "a", 1, "b", 2], ["MGET", "a", "b"]]),
   });
-  assert.deepEqual(await response.json(), [{ result: "OK" }, {
-    result: ["1", "2"],
-  }]);
+  assert.deepEqual(await response.json(), [
+    { result: "OK" },
+    { result: ["1", "2"] },
+  ]);
 });
 
 browserTest(

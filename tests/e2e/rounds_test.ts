@@ -31,10 +31,12 @@ for (const options of [[], ["--io-threads", "2"]]) {
         assert.equal(await client.call("GET", `k${key}`), `${db}:${key}`);
         assert.equal(Number(await client.call("INCR", `n${number}`)), step);
         if (number < 20) await client.call("RPUSH", list, `${step}`);
-        else {assert.deepEqual(await client.call("BLPOP", list, "0"), [
+        else {
+          assert.deepEqual(await client.call("BLPOP", list, "0"), [
             list,
             `${step}`,
-          ]);}
+          ]);
+        }
       }
     }));
   });

@@ -11,17 +11,21 @@ Deno.test("the example of the manual finds a JSON document, by its nearest vecto
   const client = createClient({ url: `redis://127.0.0.1:${server.port}` });
   await client.connect();
   try {
-    await client.ft.create("items", {
-      "$.color": { type: "TAG", AS: "color" },
-      "$.embedding": {
-        type: "VECTOR",
-        AS: "embedding",
-        ALGORITHM: "HNSW",
-        TYPE: "FLOAT32",
-        DIM: 2,
-        DISTANCE_METRIC: "L2",
+    await client.ft.create(
+      "items",
+      {
+        "$.color": { type: "TAG", AS: "color" },
+        "$.embedding": {
+          type: "VECTOR",
+          AS: "embedding",
+          ALGORITHM: "HNSW",
+          TYPE: "FLOAT32",
+          DIM: 2,
+          DISTANCE_METRIC: "L2",
+        },
       },
-    }, { ON: "JSON", PREFIX: "item:" });
+      { ON: "JSON", PREFIX: "item:" },
+    );
     for (const embedding of [[1, 2], [[9, 9], [1, 2], [5, 5]]]) {
       await client.json.set("item:1", "$", { color: "red", embedding });
       const { documents } = await client.ft.search(

@@ -55,9 +55,17 @@ const bit = (random: SeededRandom) =>
 const time = (random: SeededRandom) =>
   random.pick([1, 4e9, 4e12, 4e12 + 1, 5e12, 6e12, 0, -1, "x", `${2n ** 62n}`]);
 const condition = (random: SeededRandom) =>
-  random.pick([[], [], [], ["NX"], ["xx"], ["GT"], ["lt"], ["XX", "GT"], [
-    "no",
-  ]]);
+  random.pick([
+    [],
+    [],
+    [],
+    ["NX"],
+    ["xx"],
+    ["GT"],
+    ["lt"],
+    ["XX", "GT"],
+    ["no"],
+  ]);
 const popCount = (random: SeededRandom) =>
   random.chance(0.3) ? [integer(random)] : [];
 const side = (random: SeededRandom) =>
@@ -240,10 +248,12 @@ const MAKERS: Readonly<Record<string, Maker>> = {
     random,
   ) => [
     list(random),
-    ...random.pick([[0, -1], [1, -1], [0, 2], [
-      integer(random),
-      integer(random),
-    ]]),
+    ...random.pick([
+      [0, -1],
+      [1, -1],
+      [0, 2],
+      [integer(random), integer(random)],
+    ]),
   ],
   lrem: (random) => [list(random), integer(random), word(random)],
   sadd: (random) => [set(random), ...some(random, () => word(random))],
@@ -372,10 +382,13 @@ const MAKERS: Readonly<Record<string, Maker>> = {
   ],
   xadd: (random) => [
     stream(random),
-    ...random.pick([[], [], ["MAXLEN", "~", integer(random)], [
-      "MAXLEN",
-      integer(random),
-    ], ["NOMKSTREAM"]]),
+    ...random.pick([
+      [],
+      [],
+      ["MAXLEN", "~", integer(random)],
+      ["MAXLEN", integer(random)],
+      ["NOMKSTREAM"],
+    ]),
     "*",
     ...some(random, () => [word(random), word(random)]).flat(),
   ],

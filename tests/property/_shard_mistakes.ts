@@ -170,11 +170,14 @@ export const MISTAKES: readonly Mistake[] = [
   {
     rule: "R10",
     text: "reads are answered without waiting",
-    edits: [[
-      PROCESS,
-      "data.entries.length <= committedOffset",
-      "!isWrite || data.entries.length <= committedOffset",
-    ], [PROCESS, "({ data }: HeldAnswer)", "({ data, isWrite }: HeldAnswer)"]],
+    edits: [
+      [
+        PROCESS,
+        "data.entries.length <= committedOffset",
+        "!isWrite || data.entries.length <= committedOffset",
+      ],
+      [PROCESS, "({ data }: HeldAnswer)", "({ data, isWrite }: HeldAnswer)"],
+    ],
   },
   {
     rule: "R11",

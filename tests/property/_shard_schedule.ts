@@ -421,11 +421,11 @@ class Schedule {
       !node.isPaused && node.reachesStore &&
       record.inSync.some(({ copy }) => copy === node.copy) &&
       nodes.filter((other) =>
-          !other.isPaused && (other.isWanted || other === node) &&
-          !cuts.has(`${node.name}>${other.name}`) &&
-          // Without the store a candidate does not learn how its request ended.
-          (other.reachesStore || other === node)
-        ).length >= this.#neededCount
+        !other.isPaused && (other.isWanted || other === node) &&
+        !cuts.has(`${node.name}>${other.name}`) &&
+        // Without the store a candidate does not learn how its request ended.
+        (other.reachesStore || other === node)
+      ).length >= this.#neededCount
     );
   }
 }

@@ -27,10 +27,11 @@ const LOG = 'save ""\nappendonly yes\nappendfsync always\n';
 const LSM = 'save ""\nstorage-engine lsm\nappendfsync always\n';
 
 for (
-  const [name, settings] of [["no files", NO_FILES], ["logs", LOG], [
-    "LSM stores",
-    LSM,
-  ]] as const
+  const [name, settings] of [
+    ["no files", NO_FILES],
+    ["logs", LOG],
+    ["LSM stores", LSM],
+  ] as const
 ) {
   Deno.test(`clients lose nothing while replicas take the places of masters (${name})`, async () => {
     let redirections = 0;

@@ -22,8 +22,8 @@ const READS = {
   async "in a script"(server) {
     const script = `local sum = 0
       for i = 0, ${
-      KEYS - 1
-    } do sum = sum + redis.call('HSTRLEN', 'k:' .. i, 'v') end
+        KEYS - 1
+      } do sum = sum + redis.call('HSTRLEN', 'k:' .. i, 'v') end
       return sum`;
     assert.equal(await server.call("EVAL", script, 0), KEYS * VALUE.length);
   },

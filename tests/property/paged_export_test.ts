@@ -66,10 +66,10 @@ async function streamed(
   const write = (bytes: Uint8Array) =>
     Promise.resolve(void parts.push(bytes.slice()));
   let result: unknown;
-  server!.get(Storage).snapshots.startStream({ write }, {
-    form,
-    content: "all",
-  }).done
+  server!.get(Storage).snapshots.startStream(
+    { write },
+    { form, content: "all" },
+  ).done
     .then(
       () => result = concatenated(parts),
       (error) => result = error,

@@ -173,10 +173,11 @@ const WORKLOAD: Workload = {
     ["SADD", "set", ...several(3, () => [member(random)])],
   ],
   command: (random) =>
-    random.pickWeighted([[6, scoredCommand], [1, lexicalCommand], [
-      1,
-      geoCommand,
-    ]])(random),
+    random.pickWeighted([
+      [6, scoredCommand],
+      [1, lexicalCommand],
+      [1, geoCommand],
+    ])(random),
 };
 
 Deno.test("paged sorted sets answer as those of the memory engine do", () =>

@@ -58,14 +58,10 @@ function write(random: SeededRandom, tag = ""): Command[] {
   if (random.chance(0.1)) {
     const field = random.pick(["t", "n"]);
     // Whether a hash exists without fields depends on when the server removes them.
-    return [["HSET", key, "lasting", "1"], [
-      "HPEXPIRE",
-      key,
-      ttl,
-      "FIELDS",
-      "1",
-      field,
-    ]];
+    return [
+      ["HSET", key, "lasting", "1"],
+      ["HPEXPIRE", key, ttl, "FIELDS", "1", field],
+    ];
   }
   return [random.pick([
     ["HSET", key, "t", t, "g", g, "n", String(n)],

@@ -117,9 +117,11 @@ async function scan(
     let fields: Fields = {};
     if (typeof reply === "string") fields = fromJson(reply);
     else if (!Array.isArray(reply) || reply.length === 0) return [];
-    else {for (let i = 0; i < reply.length; i += 2) {
+    else {
+      for (let i = 0; i < reply.length; i += 2) {
         fields[reply[i] as string] = reply[i + 1] as string;
-      }}
+      }
+    }
     return fields.n === "many" ? [] : [[keys[at], fields]];
   });
 }

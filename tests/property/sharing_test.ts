@@ -165,9 +165,8 @@ for (const kind of ["closes", "kills", "tears"]) {
         checkWrites(outcome, kind);
         if (kind === "closes") checkOrderly(outcome);
         ownerCount += outcome.world.ownerCount;
-        answerCount += outcome.calls.filter(({ replies }) =>
-          replies.length
-        ).length;
+        answerCount +=
+          outcome.calls.filter(({ replies }) => replies.length).length;
       } catch (cause) {
         throw new Error(`schedule ${index} of seed ${testSeed()}`, { cause });
       }

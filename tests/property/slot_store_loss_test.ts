@@ -62,10 +62,13 @@ async function moveKeyByKey(world, random) {
 
 const CLUSTERS = {
   "in one step, three masters": [3, 0, moveAtomically],
-  ...sampled({
-    "in one step, with replicas": [2, 1, moveAtomically],
-    "key by key, three masters": [3, 0, moveKeyByKey],
-  }, {}),
+  ...sampled(
+    {
+      "in one step, with replicas": [2, 1, moveAtomically],
+      "key by key, three masters": [3, 0, moveKeyByKey],
+    },
+    {},
+  ),
   "key by key, with replicas": [2, 1, moveKeyByKey],
 };
 
@@ -125,9 +128,9 @@ for (const [name, [masters, replicas, move]] of Object.entries(CLUSTERS)) {
               viewOf(node).myShard.importing.size === 0
             ) &&
             mastersOf(world).reduce(
-                (sum, { server }) => sum + server.keyspace.size(0),
-                0,
-              ) === counters.length,
+              (sum, { server }) => sum + server.keyspace.size(0),
+              0,
+            ) === counters.length,
         );
       }
       for (const counter of counters) redirections += counter.redirections;

@@ -72,7 +72,7 @@ for (
       "new credentials are used",
       () =>
         s3.tokens[s3.requests.at(-1).keyId.slice("role".length) - 1] ===
-          "second",
+        "second",
     );
     assert.equal(await backup.end("SIGTERM"), 0, backup.text);
   });

@@ -62,10 +62,12 @@ spanning(
     for (const keys of chainsOf(test.keys)) {
       await chain(test, keys);
       const others = test.keys.map((key) => ["GET", `{${key}}other`]);
-      const commands = [...others, ["RPUSH", keys[0], "x"], [
-        "LPOP",
-        keys.at(-1),
-      ], ...others];
+      const commands = [
+        ...others,
+        ["RPUSH", keys[0], "x"],
+        ["LPOP", keys.at(-1)],
+        ...others,
+      ];
       test.client.postBytes(Buffer.concat(commands.map(encodeCommand)));
       const replies = await test.client.takeReplies(commands.length);
       assert.equal(replies[others.length + 1], "x", `${keys}`);

@@ -74,8 +74,10 @@ for (const role of ["master", "replica"]) {
         world,
         role,
       );
-      const state =
-        async () => [revisionOf(world), await witness.call("CLUSTER", "LINKS")];
+      const state = async () => [
+        revisionOf(world),
+        await witness.call("CLUSTER", "LINKS"),
+      ];
       const before = await state();
       await assert.rejects(copy.start(), REFUSAL);
       copy.log.length = 0;

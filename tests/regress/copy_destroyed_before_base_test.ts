@@ -67,10 +67,10 @@ Deno.test("replace warns of a new node that writes nothing to disk", () =>
   }));
 
 for (
-  const [name, settings] of [["snapshots", SNAPSHOTS], [
-    "a new log",
-    'save ""\n',
-  ]]
+  const [name, settings] of [
+    ["snapshots", SNAPSHOTS],
+    ["a new log", 'save ""\n'],
+  ]
 ) {
   Deno.test(`a slot moves when the target's disk has it: ${name}`, () =>
     simulate(async (world) => {

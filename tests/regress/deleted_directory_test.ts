@@ -6,10 +6,11 @@ import { startServer } from "../_support/mod.ts";
 import { temporaryDirectory } from "../_support/temporary.ts";
 
 for (
-  const [engine, policy] of [["memory", "always"], ["memory", "no"], [
-    "lsm",
-    "always",
-  ]]
+  const [engine, policy] of [
+    ["memory", "always"],
+    ["memory", "no"],
+    ["lsm", "always"],
+  ]
 ) {
   Deno.test(`writes end and reads go on without the directory: ${engine}, ${policy}`, async () => {
     const next = await temporaryDirectory();

@@ -94,12 +94,12 @@ withTexts("Chinese synonyms match however they are split", "chinese", [
   await world.run(1000);
   for (const word of ["电脑", "计算机", "pc", "微型计算器"]) {
     for (
-      const query of [[word], [`@t:${word}`], [`我的${word}`], [
-        `我的 ${word}`,
-        "SLOP",
-        0,
-        "INORDER",
-      ]]
+      const query of [
+        [word],
+        [`@t:${word}`],
+        [`我的${word}`],
+        [`我的 ${word}`, "SLOP", 0, "INORDER"],
+      ]
     ) {
       assert.deepEqual(await found(...query), COMPUTERS, query[0]);
     }

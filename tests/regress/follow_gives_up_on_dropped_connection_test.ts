@@ -73,11 +73,11 @@ Deno.test("two servers switch whichever calls are dropped, up to three in a row"
           "--from redis://:a@127.0.0.1:1 --to redis://:b@127.0.0.1:2",
           output,
         );
-        assert.deepEqual([from.role, from.isPaused, to.role], [
-          "slave",
-          false,
-          "master",
-        ], output.join(""));
+        assert.deepEqual(
+          [from.role, from.isPaused, to.role],
+          ["slave", false, "master"],
+          output.join(""),
+        );
       }
     }
   }

@@ -139,11 +139,11 @@ Deno.test("a replica that is merely behind sets nothing aside", () =>
   }));
 
 for (
-  const [isBehind, keys, copies] of [[true, 60, 0], [true, 10, 1], [
-    false,
-    60,
-    1,
-  ]]
+  const [isBehind, keys, copies] of [
+    [true, 60, 0],
+    [true, 10, 1],
+    [false, 60, 1],
+  ]
 ) {
   Deno.test(`a shard's hint counts only if the offsets agree: ${isBehind}, ${keys} writes against 50`, () =>
     simulate(async (world) => {

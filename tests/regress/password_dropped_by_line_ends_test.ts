@@ -93,10 +93,10 @@ directoryTest(
     Deno.writeTextFileSync(`${directory}/a.conf`, "# End");
     Deno.writeTextFileSync(`${directory}/b.conf`, "requirepass secret\n# End");
     const config = load(`${directory}/*.conf`, Buffer.from("hz 20"));
-    assert.deepEqual([get(config, "requirepass"), get(config, "hz")], [
-      "secret",
-      "20",
-    ]);
+    assert.deepEqual(
+      [get(config, "requirepass"), get(config, "hz")],
+      ["secret", "20"],
+    );
   },
 );
 

@@ -41,8 +41,8 @@ redisTest(
 cluster-port ${busPort}
 cluster-secret known-to-the-nodes-of-this-test
 cluster-store etcds://${
-        new URL(etcd.endpoints[0]).host
-      }/test?cacert=${cacert}&cert=${cert}&key=${storeKey}
+  new URL(etcd.endpoints[0]).host
+}/test?cacert=${cacert}&cert=${cert}&key=${storeKey}
 io-threads 2
 rest-port ${restPort}
 rest-tls yes
@@ -53,10 +53,10 @@ tls-key-file ${key}
 tls-ca-cert-file ${cacert}`,
     });
     using client = await server.connect();
-    const open = makeOpen({
-      files: new DenoFiles(),
-      network: new DenoNetwork(),
-    }, { cacert, cert, key });
+    const open = makeOpen(
+      { files: new DenoFiles(), network: new DenoNetwork() },
+      { cacert, cert, key },
+    );
 
     Object.assign(trust, await issue("second"));
     const renew = () => client.call("CONFIG", "SET", "tls-cert-file", cert);

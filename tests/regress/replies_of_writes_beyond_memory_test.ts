@@ -22,12 +22,13 @@ for (const engine of ["memory", "lsm"]) {
       const element = "e".repeat(200);
       await node.call("RPUSH", "list", element, "short");
       const client = await node.connect();
-      const last = [["GETDEL", "big"], ["LPOP", "list"], ["RPOP", "list"], [
-        "SET",
-        "big",
-        "new",
-        "GET",
-      ], ["INCR", "n"]];
+      const last = [
+        ["GETDEL", "big"],
+        ["LPOP", "list"],
+        ["RPOP", "list"],
+        ["SET", "big", "new", "GET"],
+        ["INCR", "n"],
+      ];
       for (
         const command of [
           ["MULTI"],

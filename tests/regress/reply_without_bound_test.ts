@@ -106,11 +106,10 @@ Deno.test("in a full server, one large value can be read, but not all names", as
   const { client } = test;
   await client.call("SETRANGE", "string", 70 * MIB, "x");
   for (let i = 0; i < 70; i++) {
-    await client.pipeline([["RPUSH", "list", VALUE], [
-      "SET",
-      `${i}${VALUE}`,
-      1,
-    ]]);
+    await client.pipeline([
+      ["RPUSH", "list", VALUE],
+      ["SET", `${i}${VALUE}`, 1],
+    ]);
   }
   await test.fillUp();
   for (

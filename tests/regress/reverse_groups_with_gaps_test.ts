@@ -39,10 +39,13 @@ serverTest(
           const options = `${range} AGGREGATION ${name} 10${empty}`;
           const expected = (await rows("TS.MRANGE", options)).reverse();
           for (const count of [1, 4, 100]) {
-            assert.deepEqual([
-              options,
-              await rows("TS.MREVRANGE", `${options} COUNT ${count}`),
-            ], [options, expected.slice(0, count)]);
+            assert.deepEqual(
+              [
+                options,
+                await rows("TS.MREVRANGE", `${options} COUNT ${count}`),
+              ],
+              [options, expected.slice(0, count)],
+            );
           }
         }
       }

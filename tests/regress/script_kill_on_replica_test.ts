@@ -18,11 +18,10 @@ Deno.test("a busy replica ends its own script or function", () =>
     const client = await replica.connect();
     await client.call("READONLY");
     for (
-      const [kind, ...command] of [["SCRIPT", "EVAL_RO", LOOP], [
-        "FUNCTION",
-        "FCALL_RO",
-        "spin",
-      ]]
+      const [kind, ...command] of [
+        ["SCRIPT", "EVAL_RO", LOOP],
+        ["FUNCTION", "FCALL_RO", "spin"],
+      ]
     ) {
       client.post(...command, 1, "bar");
       await world.run(5);

@@ -39,10 +39,10 @@ Deno.test("one word before the @ is the password if that works, and otherwise th
   const env = { AIKV_FROM_PASSWORD: "own", AIKV_TO_PASSWORD: "own" };
   const archive = new TestArchive(await temporaryDirectory(), env);
   for (const word of ["admin", "shared"]) {
-    const [source, target] = [["--from", urlOf(word, from)], [
-      "--to",
-      urlOf(word, to),
-    ]];
+    const [source, target] = [
+      ["--from", urlOf(word, from)],
+      ["--to", urlOf(word, to)],
+    ];
     await archive.expect(0, "snapshot", ...source);
     await archive.expect(0, "restore", ...target);
     const { code, stdout } = await new Deno.Command(

@@ -14,14 +14,11 @@ inCluster(
   "a blocked command is checked again when it wakes",
   async ({ world, servers, cluster }) => {
     const [key, other] = [cluster.key(1), cluster.key(2)];
-    const commands = [["BLPOP", key, 0], ["BLPOP", other, key, 0], [
-      "BLMOVE",
-      key,
-      other,
-      "LEFT",
-      "LEFT",
-      0,
-    ]];
+    const commands = [
+      ["BLPOP", key, 0],
+      ["BLPOP", other, key, 0],
+      ["BLMOVE", key, other, "LEFT", "LEFT", 0],
+    ];
     for (const command of commands) {
       for (const rule of ["resetkeys", "-@list", "-get"]) {
         const client = await worker(servers[0]);

@@ -132,10 +132,12 @@ const KINDS: readonly Kind[] = [
     // Only Linux has all of 127.0.0.0/8.
     ignore: Deno.build.os !== "linux",
     start: (threads) =>
-      startTcp(threads, ["127.0.0.1", "127.0.0.2", "-198.51.100.7"], [
-        "127.0.0.1",
-        "127.0.0.2",
-      ], IPV4_CLIENT),
+      startTcp(
+        threads,
+        ["127.0.0.1", "127.0.0.2", "-198.51.100.7"],
+        ["127.0.0.1", "127.0.0.2"],
+        IPV4_CLIENT,
+      ),
   },
   {
     name: `TCP on IPv6${ipv6Reason}`,

@@ -142,13 +142,17 @@ function read(
   const operations = run.scaled(reads);
   const sides = filled.map(({ server, form, count, figures }) => {
     const load = stack.use(
-      new Load([{ port: server.port }], {
-        variables: { n: { ...keys(count), digits: KEY_DIGITS } },
-        operations: [{
-          send: `${form.read} r:<n>`,
-          expect: form === FORMS.hashes ? "*" : "$",
-        }],
-      }, { connections: CONNECTIONS, pipeline }),
+      new Load(
+        [{ port: server.port }],
+        {
+          variables: { n: { ...keys(count), digits: KEY_DIGITS } },
+          operations: [{
+            send: `${form.read} r:<n>`,
+            expect: form === FORMS.hashes ? "*" : "$",
+          }],
+        },
+        { connections: CONNECTIONS, pipeline },
+      ),
     );
     load.run({ operations: WARM_UP_TURNS * operations });
     return { server, load, costs: figures[figure] = Array(run.rounds).fill(0) };

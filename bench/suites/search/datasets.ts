@@ -22,11 +22,10 @@ function unzipped(
 export function fashionImages(count: number, queries: number): Float32Array {
   const vectors = new Float32Array((count + queries) * PIXELS);
   for (
-    const [name, first, length] of [["train", 0, count], [
-      "t10k",
-      count,
-      queries,
-    ]] as const
+    const [name, first, length] of [
+      ["train", 0, count],
+      ["t10k", count, queries],
+    ] as const
   ) {
     const pixels = unzipped(
       `${IMAGES}/${name}-images-idx3-ubyte.gz`,

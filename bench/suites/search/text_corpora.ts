@@ -109,10 +109,11 @@ export function dictionaryCorpus({ scaled }: Run): TextCorpus {
     documents: () => entries.map((body) => ({ body })),
     rows: Object.fromEntries(
       CLASSES.flatMap((kind) =>
-        ([["top", "top 10"], ["count", "count"], [
-          "both",
-          "top 10 and count",
-        ]] as const).map(([result, label]) => [
+        ([
+          ["top", "top 10"],
+          ["count", "count"],
+          ["both", "top 10 and count"],
+        ] as const).map(([result, label]) => [
           `gcide: ${kind}, ${label}`,
           [result, pairs.map(([a, b]) => queryOf(kind, a, b))],
         ])

@@ -13,10 +13,10 @@ const DOCUMENTS = 10_000;
 const ROUND_WRITES = 5000;
 /** A prime, by which successive writes are spread over all documents. */
 const STRIDE = 7919;
-const KINDS = [["n", "updates: a number beside the vector"], [
-  "vector",
-  "updates: the vector",
-]] as const;
+const KINDS = [
+  ["n", "updates: a number beside the vector"],
+  ["vector", "updates: the vector"],
+] as const;
 
 /** The rows of the case `updates` of the suite `search-servers`. */
 export async function measureUpdates(run: Run): Promise<Measured[]> {

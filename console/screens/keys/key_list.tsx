@@ -225,9 +225,9 @@ function isSelected(
   return selection !== undefined &&
     row.isFolder === (selection.kind === "folder") &&
     compareBytes(
-        browser.table.name(row.number).subarray(0, row.labelEnd),
-        selection.name,
-      ) === 0;
+      browser.table.name(row.number).subarray(0, row.labelEnd),
+      selection.name,
+    ) === 0;
 }
 
 function Headers({ browser }: { browser: KeyBrowser }) {

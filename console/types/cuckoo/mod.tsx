@@ -19,11 +19,14 @@ const VIEW: ItemViewDescription = {
     command: "CF.EXISTS",
     answer: (isFound) => isFound ? "Probably in the filter." : ABSENT,
   },
-  writes: [{ label: "Add item", command: "CF.ADD", answer: () => "Added." }, {
-    label: "Delete item",
-    command: "CF.DEL",
-    answer: (isDeleted) => isDeleted ? "Deleted once." : ABSENT,
-  }],
+  writes: [
+    { label: "Add item", command: "CF.ADD", answer: () => "Added." },
+    {
+      label: "Delete item",
+      command: "CF.DEL",
+      answer: (isDeleted) => isDeleted ? "Deleted once." : ABSENT,
+    },
+  ],
 };
 
 export const CUCKOO: KeyType = {

@@ -61,10 +61,10 @@ function layOut(
       padding: [null, overhang ?? DATE_OVERHANG_PX, null, overhang],
       cursor: { drag: { x: hasDates } },
       scales: { x: x?.scale ?? { time: true }, y: y.scale },
-      axes: [{ ...timeAxis(element), ...x?.axis }, {
-        ...valueAxis(element),
-        ...y.axis,
-      }],
+      axes: [
+        { ...timeAxis(element), ...x?.axis },
+        { ...valueAxis(element), ...y.axis },
+      ],
     },
   };
 }

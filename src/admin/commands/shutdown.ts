@@ -29,10 +29,10 @@ export const shutdown: CommandSpec = {
     "no_multi",
     "allow_busy",
   ],
-  history: [["7.0.0", "Accepts `NOW`, `FORCE` and `ABORT`."], [
-    "9.0.0",
-    "Accepts `SAFE` and `FAILOVER`.",
-  ]],
+  history: [
+    ["7.0.0", "Accepts `NOW`, `FORCE` and `ABORT`."],
+    ["9.0.0", "Accepts `SAFE` and `FAILOVER`."],
+  ],
   arguments: [
     oneOf(
       "save-selector",

@@ -20,10 +20,10 @@ export const clusterSlots: CommandSpec = {
   docFlags: ["deprecated"],
   deprecatedSince: "7.0.0",
   replacedBy: "`CLUSTER SHARDS`",
-  history: [["4.0.0", "Each node has its ID."], [
-    "7.0.0",
-    "Each node has a map of further endpoints.",
-  ]],
+  history: [
+    ["4.0.0", "Each node has its ID."],
+    ["7.0.0", "Each node has a map of further endpoints."],
+  ],
   traits: { scope: "cluster" },
   handler: readyHandler("slots"),
 };

@@ -51,12 +51,12 @@ function ask(
 /** Ends the watch of an idle pipeline; resolves to whether its keys are unchanged. */
 export async function endWatch(pipeline: Pipeline): Promise<boolean> {
   return !pipeline.isWatching || `*1\r\n${OK}` === await ask(pipeline, {
-        bytes: CHECK,
-        target: 0,
-        replyCount: 3,
-        isRepeatable: true,
-        watch: "ends",
-      });
+    bytes: CHECK,
+    target: 0,
+    replyCount: 3,
+    isRepeatable: true,
+    watch: "ends",
+  });
 }
 
 /** One client's watches, with a pipeline for each shard. */

@@ -24,10 +24,10 @@ export class ReachReports {
     log: { verbose(text: string): void },
   ) {
     this.#links = links;
-    const states = [[UNREACHABLE, "as not reachable"], [
-      REACHABLE,
-      "is back online",
-    ]];
+    const states = [
+      [UNREACHABLE, "as not reachable"],
+      [REACHABLE, "is back online"],
+    ];
     for (const [question, state] of states) {
       links.answer(question, (node, { node: reporter }) => {
         const [who, whom] = [this.#nameOf(reporter), this.#nameOf(node)];

@@ -236,9 +236,9 @@ export class Coordinator {
         }
         // A conflict shows that the shard serves again.
         if (error.isConflict) retryUntilMs = undefined;
-        else {retryUntilMs ??= job.failsFast
-            ? -Infinity
-            : nowMs + RETRY_TIMEOUT_MS;}
+        else {
+          retryUntilMs ??= job.failsFast ? -Infinity : nowMs + RETRY_TIMEOUT_MS;
+        }
         if (nowMs > Math.min(job.untilMs, retryUntilMs ?? Infinity)) {
           this.#end(job);
           const isSlow = nowMs > job.untilMs && !job.hasMostlyWaited;

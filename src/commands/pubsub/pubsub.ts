@@ -99,12 +99,12 @@ function replyNames(call: Call, kind: "channels" | "shardChannels"): void {
   for (const name of namesOf(call, kind)) {
     const isWanted = call.argc === 2 ||
       x.globMatch(
-          call.argPtr(2),
-          call.argLength(2),
-          core.putText(name),
-          name.length,
-          0,
-        ) !== 0;
+        call.argPtr(2),
+        call.argLength(2),
+        core.putText(name),
+        name.length,
+        0,
+      ) !== 0;
     if (!isWanted) continue;
     reply.text(name);
     count++;

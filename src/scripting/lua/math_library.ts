@@ -83,8 +83,10 @@ function ldexp(state: LuaState): number {
     const [fraction, own] = fractionAndExponent(value);
     const total = own + exponent;
     if (total < -1100) value = value < 0 || Object.is(value, -0) ? -0 : 0;
-    else {value = fraction * 2 ** Math.max(total, -1000) *
-        2 ** Math.min(total + 1000, 0);}
+    else {
+      value = fraction * 2 ** Math.max(total, -1000) *
+        2 ** Math.min(total + 1000, 0);
+    }
   } else value *= 2 ** Math.min(exponent, 1000);
   return result(state, value);
 }

@@ -281,11 +281,11 @@ export class ScriptCaller implements ScriptHost {
   mayRun(): boolean | undefined {
     const entry = this.#entry(this.core.x.nameFind());
     return entry && this.#server.access.findDenial(
-          this.state.caller.user,
-          entry,
-          0,
-          this.client.db,
-        ) === undefined;
+      this.state.caller.user,
+      entry,
+      0,
+      this.client.db,
+    ) === undefined;
   }
 
   setProtocol(version: 2 | 3): void {

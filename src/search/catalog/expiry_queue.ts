@@ -112,9 +112,10 @@ function* eachWith(
   tags: readonly string[],
   visit: (key: string) => void,
 ): Work<void> {
-  const matches = index.matches({ root: anyTagOf(tags) }, {
-    scorer: undefined,
-  });
+  const matches = index.matches(
+    { root: anyTagOf(tags) },
+    { scorer: undefined },
+  );
   try {
     for (let hits; (hits = yield* matches.next()).length > 0;) {
       for (const [at, { key }] of hits.entries()) {

@@ -27,9 +27,8 @@ export function lenderFor(
   const { segment, doc } = version;
   const isSame = segment.isSealed && segment.vectors.every((codes) => {
     const { position } = codes.field;
-    const values = vectors.find(({ field }) =>
-      field.position === position
-    )?.values ?? [];
+    const values =
+      vectors.find(({ field }) => field.position === position)?.values ?? [];
     return values.length <= LENT_VECTORS_MAX && codes.has(doc, values);
   });
   return isSame ? version : undefined;

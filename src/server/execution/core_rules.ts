@@ -242,7 +242,7 @@ export function clientRules(
       client: (client, entry) =>
         (client.isMonitor || client.isReplica) &&
           (admission.flagsOf(client, entry) &
-              (WRITE | READONLY | MAY_REPLICATE)) !== 0
+            (WRITE | READONLY | MAY_REPLICATE)) !== 0
           ? "ERR Replica can't interact with the keyspace"
           : undefined,
     },

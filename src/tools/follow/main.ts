@@ -41,15 +41,18 @@ export async function runFollow(
     const connect = makeConnect(open);
     const from = await settleLogin(options.from, connect);
     const to = await settleLogin(options.to, connect);
-    exitCode = await move({
-      open,
-      connect,
-      readCore: () => platform.readProgramFile("wasm/aikv.wasm"),
-      clock,
-      screen: new Screen({ columns: terminalColumns, write }, clock),
-      sleep,
-      isInterrupted: () => isInterrupted,
-    }, { ...options, from, to });
+    exitCode = await move(
+      {
+        open,
+        connect,
+        readCore: () => platform.readProgramFile("wasm/aikv.wasm"),
+        clock,
+        screen: new Screen({ columns: terminalColumns, write }, clock),
+        sleep,
+        isInterrupted: () => isInterrupted,
+      },
+      { ...options, from, to },
+    );
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     write(`${error.message}\naikv-follow --help lists all options.\n`);

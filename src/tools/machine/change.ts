@@ -215,12 +215,15 @@ class ChangeWork {
       reserved: [...plan.discarded, ...plan.retired, ...stale],
     });
     const placement = { before, after, isDraining: present.length > shards };
-    await this.#edit({
-      placement,
-      released: without(plan.nodes, after.flat()),
-      // New shards need slots, also those in place of lost ones.
-      ...shards !== present.length && { shards },
-    }, { nodes: union(plan.nodes, after.flat()) });
+    await this.#edit(
+      {
+        placement,
+        released: without(plan.nodes, after.flat()),
+        // New shards need slots, also those in place of lost ones.
+        ...shards !== present.length && { shards },
+      },
+      { nodes: union(plan.nodes, after.flat()) },
+    );
   }
 
   /** The nodes of each shard, the master first. The shards with the highest numbers come last. */

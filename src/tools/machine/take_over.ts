@@ -145,8 +145,8 @@ function lossText(view: ClusterView, lost: readonly MachineName[]): string {
   return `${lines.join("\n")}
 Going on loses every write that was acknowledged without these copies: none if they were in sync when the others failed, but all later ones if they were down or cut off first.
 Make sure that these are not running, and never start them with their old directories: ${
-    lost.join(", ")
-  }.`;
+  lost.join(", ")
+}.`;
 }
 
 /** The master, or else the replica that has got furthest. */

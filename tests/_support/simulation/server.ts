@@ -281,11 +281,16 @@ export class SimulatedServer implements Clock {
       server,
       () => store.open(this.machine, actor),
       (plan) =>
-        startHeartbeatThread(time, { parent: actor, own: this.#thread }, {
-          clock: this,
-          random: this.#random(),
-          network: network.of(this.machine, this.#thread),
-        }, plan),
+        startHeartbeatThread(
+          time,
+          { parent: actor, own: this.#thread },
+          {
+            clock: this,
+            random: this.#random(),
+            network: network.of(this.machine, this.#thread),
+          },
+          plan,
+        ),
     );
   }
 

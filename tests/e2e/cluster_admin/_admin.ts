@@ -105,9 +105,10 @@ export async function call(
   node: { port: number },
   ...command: (string | number)[]
 ): Promise<string> {
-  using client = await RespClient.connect({ port: node.port }, {
-    timeoutMs: CONDITION_MS_MAX,
-  });
+  using client = await RespClient.connect(
+    { port: node.port },
+    { timeoutMs: CONDITION_MS_MAX },
+  );
   return String(await client.call(...command));
 }
 
@@ -171,9 +172,10 @@ export class Load implements AsyncDisposable {
 
   /** Resolves when every counter exists. */
   static async start(node: { port: number }, password = ""): Promise<Load> {
-    const client = await RespClient.connect({ port: node.port }, {
-      timeoutMs: CONDITION_MS_MAX,
-    });
+    const client = await RespClient.connect(
+      { port: node.port },
+      { timeoutMs: CONDITION_MS_MAX },
+    );
     if (password !== "") await client.call("AUTH", password);
     const load = new Load(client);
     await until(

@@ -165,8 +165,8 @@ export const NOTES = {
       at: "/etc/redis/redis.conf",
       before: `mkdir -p /var/lib/aikv && touch redis.conf &&
         ${
-        write("/etc/redis/redis.conf", block("configuration", "requirepass"))
-      }`,
+          write("/etc/redis/redis.conf", block("configuration", "requirepass"))
+        }`,
     },
     { at: "CONFIG SET", before: "serve aikv-server redis.conf" },
   ],

@@ -100,9 +100,8 @@ Deno.test("an argument that names an index or alias has a fixed position", () =>
   for (const { spec, parent, fullName } of COMMAND_TABLE.entries) {
     if (spec.group !== "search") continue;
     const all = spec.arguments ?? [];
-    const count = all.findLastIndex(({ name }) =>
-      /^(index|alias)$/.test(name)
-    ) + 1;
+    const count =
+      all.findLastIndex(({ name }) => /^(index|alias)$/.test(name)) + 1;
     assert(count + (parent ? 2 : 1) <= Math.abs(spec.arity), fullName);
     for (const one of all.slice(0, count)) {
       assert.deepEqual(one, { name: one.name, type: "string" }, fullName);

@@ -220,14 +220,10 @@ Deno.test("a kernel leaves to its handler what needs policy", () => {
     ...[["HSET", "h", "f", "v", "g"], ["HMSET", "h", "f", "v", "g"]],
     ...[["HMSET", "text", "f", "v"]],
     ...[["ZADD", "text", "1", "m"], ["ZADD", "past", "1", "m"]],
-    ...[["ZADD", "z", "NX", "GT", "1", "m"], [
-      "ZADD",
-      "z",
-      "NX",
-      "1",
-      "m",
-      "2",
-    ]],
+    ...[
+      ["ZADD", "z", "NX", "GT", "1", "m"],
+      ["ZADD", "z", "NX", "1", "m", "2"],
+    ],
     ...[["ZADD", "z", "nan", "m"], ["ZADD", "z", "1", "m", "x", "n"]],
     ...[["ZADD", "z", "1"], ["ZADD", "z", "1", "v".repeat(70_000)]],
     ...[["ZSCORE", "text", "m"], ["ZSCORE", "past", "m"], ["ZSCORE", "z"]],
@@ -461,10 +457,12 @@ Deno.test("a long pipeline sees its own changes to a few keys", () => {
   const commands: string[][] = [];
   for (let i = 0; i < 400; i++) {
     const key = `k${i % 7}`;
-    commands.push(["SET", key, `${i}`], ["GET", key], ["DEL", key], [
-      "GET",
-      key,
-    ]);
+    commands.push(
+      ["SET", key, `${i}`],
+      ["GET", key],
+      ["DEL", key],
+      ["GET", key],
+    );
     commands.push(["INCR", `grow:${i}`], ["GET", `grow:${i}`]);
   }
   lane.input(join(commands.map((args) => encode(...args))));

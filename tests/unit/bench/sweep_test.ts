@@ -10,11 +10,13 @@ import {
 import { stepsTo } from "../../../bench/suites/sweep/steps.ts";
 
 Deno.test("a step divides the growth of a cost by that of the size, or of the number", () => {
-  const points = [[25, 8, 1], [100, 8, 2], [400, 2, 6], [100, 2, 1], [
-    400,
-    8,
-    48,
-  ]]
+  const points = [
+    [25, 8, 1],
+    [100, 8, 2],
+    [400, 2, 6],
+    [100, 2, 1],
+    [400, 8, 48],
+  ]
     .map(([bytes, hot, read]) => ({ bytes, hot, costs: { read } }));
   assert.deepEqual(stepsTo(points[4], points), [
     { cost: "read", from: points[1], to: points[4], value: 6 },

@@ -36,10 +36,11 @@ Deno.test("a variable has one value in all commands of an operation", () => {
 
 Deno.test("operations come in their shares, and values within their range", () => {
   const mix = new Mix(
-    [{ send: "GET <n>", share: 9 }, { send: "DEL <n>" }, {
-      send: "NO",
-      share: 0,
-    }],
+    [
+      { send: "GET <n>", share: 9 },
+      { send: "DEL <n>" },
+      { send: "NO", share: 0 },
+    ],
     { n: { first: 10, count: 5, zipf: 0.9 } },
   );
   const sent = wordsOf(mix, 4000);

@@ -49,9 +49,9 @@ Deno.test("a distribution that has grown is that of its new size", () => {
 Deno.test("the ends of the random range give the first and the last rank", () => {
   for (const count of [1, 2, 3, 1000]) {
     const zipfian = new Zipfian(count, THETA);
-    assert.deepEqual([zipfian.rank(0), zipfian.rank(1 - 2 ** -53)], [
-      0,
-      count - 1,
-    ]);
+    assert.deepEqual(
+      [zipfian.rank(0), zipfian.rank(1 - 2 ** -53)],
+      [0, count - 1],
+    );
   }
 });

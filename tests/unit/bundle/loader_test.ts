@@ -87,9 +87,8 @@ Deno.test("a cached chunk is not taken for another build of the same length, and
 
 Deno.test("the line table has a row for each change of the source line", () => {
   const rows = new Uint32Array(lineTable("AAAA,EAAE,gBACA;;CCDF,E").buffer);
-  assert.deepEqual([...rows], [
-    ...[0, 0, 0, 0, 0],
-    ...[0, 18, 0, 1, 2],
-    ...[2, 1, 1, 0, 0],
-  ]);
+  assert.deepEqual(
+    [...rows],
+    [...[0, 0, 0, 0, 0], ...[0, 18, 0, 1, 2], ...[2, 1, 1, 0, 0]],
+  );
 });

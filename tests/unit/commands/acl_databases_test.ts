@@ -116,76 +116,91 @@ const NO_DATABASE = "-NOPERM No permissions to access database";
 const noCommand = (name: string) =>
   `-NOPERM User u has no permissions to run the '${name}' command`;
 
-checkFacts("a database that is denied is told if no selector gets further", [
-  ["ACL SETUSER u on nopass (db=0,1 +@all -@read ~w*) (db=2 +@all ~r*)", "+OK"],
-  ["AUTH u x", "+OK"],
-  ["SET w 1", "+OK"],
-  // What is told is of the root, which may use all databases, and no command.
-  ["GET w", noCommand("get")],
-  ["SET r 1", "-NOPERM No permissions to access a key"],
-  ["SELECT 3", noCommand("select")],
-  ["AUTH default x", "+OK"],
-  ["ACL SETUSER u reset on nopass ~* db=1 +get +select (db=2 +@all)", "+OK"],
-  ["AUTH u x", "+OK"],
-  ["GET k", NO_DATABASE],
-  ["SET k v", NO_DATABASE],
-  ["SELECT 1", "+OK"],
-  ["SET k v", noCommand("set")],
-], ["valkey"]);
+checkFacts(
+  "a database that is denied is told if no selector gets further",
+  [
+    [
+      "ACL SETUSER u on nopass (db=0,1 +@all -@read ~w*) (db=2 +@all ~r*)",
+      "+OK",
+    ],
+    ["AUTH u x", "+OK"],
+    ["SET w 1", "+OK"],
+    // What is told is of the root, which may use all databases, and no command.
+    ["GET w", noCommand("get")],
+    ["SET r 1", "-NOPERM No permissions to access a key"],
+    ["SELECT 3", noCommand("select")],
+    ["AUTH default x", "+OK"],
+    ["ACL SETUSER u reset on nopass ~* db=1 +get +select (db=2 +@all)", "+OK"],
+    ["AUTH u x", "+OK"],
+    ["GET k", NO_DATABASE],
+    ["SET k v", NO_DATABASE],
+    ["SELECT 1", "+OK"],
+    ["SET k v", noCommand("set")],
+  ],
+  ["valkey"],
+);
 
-checkFacts("what is queued behind SELECT is checked in that database", [
-  ["ACL SETUSER u on nopass ~* +@all db=1,2", "+OK"],
-  ["AUTH u x", "+OK"],
-  ["MULTI", "+OK"],
-  ["SELECT 1", "+QUEUED"],
-  ["SET k one", "+QUEUED"],
-  ["SELECT x", "+QUEUED"],
-  ["SELECT 2", "+QUEUED"],
-  ["GET k", "+QUEUED"],
+checkFacts(
+  "what is queued behind SELECT is checked in that database",
   [
-    "EXEC",
-    "*5 +OK +OK -ERR value is not an integer or out of range +OK $-1",
+    ["ACL SETUSER u on nopass ~* +@all db=1,2", "+OK"],
+    ["AUTH u x", "+OK"],
+    ["MULTI", "+OK"],
+    ["SELECT 1", "+QUEUED"],
+    ["SET k one", "+QUEUED"],
+    ["SELECT x", "+QUEUED"],
+    ["SELECT 2", "+QUEUED"],
+    ["GET k", "+QUEUED"],
+    [
+      "EXEC",
+      "*5 +OK +OK -ERR value is not an integer or out of range +OK $-1",
+    ],
+    ["SELECT 1", "+OK"],
+    ["MULTI", "+OK"],
+    ["SELECT 2", "+QUEUED"],
+    ["DISCARD", "+OK"],
+    ["GET k", "one"],
+    ["MULTI", "+OK"],
+    ["SELECT 0", NO_DATABASE],
+    ["GET k", "+QUEUED"],
+    [
+      "EXEC",
+      "-EXECABORT Transaction discarded because of previous errors.",
+    ],
   ],
-  ["SELECT 1", "+OK"],
-  ["MULTI", "+OK"],
-  ["SELECT 2", "+QUEUED"],
-  ["DISCARD", "+OK"],
-  ["GET k", "one"],
-  ["MULTI", "+OK"],
-  ["SELECT 0", NO_DATABASE],
-  ["GET k", "+QUEUED"],
-  [
-    "EXEC",
-    "-EXECABORT Transaction discarded because of previous errors.",
-  ],
-], ["valkey"]);
+  ["valkey"],
+);
 
 const USER = "flags *3 on nopass sanitize-payload passwords *0";
 const NOTHING = "commands -@all keys  channels ";
 
 // Valkey always has the field, and before the selectors, where clients of Redis that
 // take fields by their places look for those.
-checkFacts("the databases of a user are shown if it may not use all", [
-  ["ACL SETUSER u on nopass resetchannels (+get ~a)", "+OK"],
+checkFacts(
+  "the databases of a user are shown if it may not use all",
   [
-    "ACL GETUSER u",
-    `*12 ${USER} ${NOTHING} selectors *1 *6 commands -@all +get keys ~a channels`,
-    [],
+    ["ACL SETUSER u on nopass resetchannels (+get ~a)", "+OK"],
+    [
+      "ACL GETUSER u",
+      `*12 ${USER} ${NOTHING} selectors *1 *6 commands -@all +get keys ~a channels`,
+      [],
+    ],
+    ["ACL SETUSER u db=3,1", "+OK"],
+    [
+      "ACL GETUSER u",
+      `*14 ${USER} ${NOTHING} selectors *1 *8 commands -@all +get keys ~a channels  ` +
+      "databases alldbs databases db=1,3",
+      [],
+    ],
+    ["ACL SETUSER u clearselectors resetdbs (db=2)", "+OK"],
+    [
+      "ACL GETUSER u",
+      `*14 ${USER} ${NOTHING} selectors *1 *8 ${NOTHING} databases db=2 databases`,
+      [],
+    ],
   ],
-  ["ACL SETUSER u db=3,1", "+OK"],
-  [
-    "ACL GETUSER u",
-    `*14 ${USER} ${NOTHING} selectors *1 *8 commands -@all +get keys ~a channels  ` +
-    "databases alldbs databases db=1,3",
-    [],
-  ],
-  ["ACL SETUSER u clearselectors resetdbs (db=2)", "+OK"],
-  [
-    "ACL GETUSER u",
-    `*14 ${USER} ${NOTHING} selectors *1 *8 ${NOTHING} databases db=2 databases`,
-    [],
-  ],
-], ["valkey"]);
+  ["valkey"],
+);
 
 Deno.test("rules on databases are shown, saved and loaded where they restrict", async () => {
   const files = new MemoryFiles();

@@ -6,36 +6,40 @@ import { TestServer } from "./server_harness.ts";
 
 const BLESSED = "*1 NO-EVICT";
 
-checkFacts("BLESS replies whether it has changed anything", [
-  ["SET session:42 value", "+OK"],
-  ["BLESS GET session:42", "*0"],
-  ["BLESS SET session:42 NO-EVICT", ":1"],
-  ["BLESS SET session:42 no-evict", ":0"],
-  ["BLESS GET session:42", BLESSED],
-  ["BLESS SCAN 0 NO-EVICT", "*2 0 *1 session:42"],
-  ["BLESS CLEAR session:42 NO-EVICT", ":1"],
-  ["BLESS CLEAR session:42 NO-EVICT", ":0"],
-  ["BLESS GET session:42", "*0"],
-  ["BLESS SCAN 0 NO-EVICT COUNT 10", "*2 0 *0"],
-  ["BLESS SET missing-key NO-EVICT", "-ERR no such key"],
-  ["BLESS CLEAR missing-key NO-EVICT", "-ERR no such key"],
-  ["BLESS GET missing-key", "-ERR no such key"],
-  ["BLESS SET session:42 NONE", "-ERR syntax error"],
-  ["BLESS CLEAR session:42 x", "-ERR syntax error"],
-  ["BLESS SCAN 0 x", "-ERR syntax error"],
-  ["BLESS SCAN 0 NO-EVICT COUNT", "-ERR syntax error"],
-  ["BLESS SCAN 0 NO-EVICT COUNT 0", "-ERR syntax error"],
-  ["BLESS SCAN 0 NO-EVICT MATCH x", "-ERR syntax error"],
-  ["BLESS SCAN x NO-EVICT", "-ERR invalid cursor"],
+checkFacts(
+  "BLESS replies whether it has changed anything",
   [
-    "BLESS SET session:42",
-    "-ERR wrong number of arguments for 'bless|set' command",
+    ["SET session:42 value", "+OK"],
+    ["BLESS GET session:42", "*0"],
+    ["BLESS SET session:42 NO-EVICT", ":1"],
+    ["BLESS SET session:42 no-evict", ":0"],
+    ["BLESS GET session:42", BLESSED],
+    ["BLESS SCAN 0 NO-EVICT", "*2 0 *1 session:42"],
+    ["BLESS CLEAR session:42 NO-EVICT", ":1"],
+    ["BLESS CLEAR session:42 NO-EVICT", ":0"],
+    ["BLESS GET session:42", "*0"],
+    ["BLESS SCAN 0 NO-EVICT COUNT 10", "*2 0 *0"],
+    ["BLESS SET missing-key NO-EVICT", "-ERR no such key"],
+    ["BLESS CLEAR missing-key NO-EVICT", "-ERR no such key"],
+    ["BLESS GET missing-key", "-ERR no such key"],
+    ["BLESS SET session:42 NONE", "-ERR syntax error"],
+    ["BLESS CLEAR session:42 x", "-ERR syntax error"],
+    ["BLESS SCAN 0 x", "-ERR syntax error"],
+    ["BLESS SCAN 0 NO-EVICT COUNT", "-ERR syntax error"],
+    ["BLESS SCAN 0 NO-EVICT COUNT 0", "-ERR syntax error"],
+    ["BLESS SCAN 0 NO-EVICT MATCH x", "-ERR syntax error"],
+    ["BLESS SCAN x NO-EVICT", "-ERR invalid cursor"],
+    [
+      "BLESS SET session:42",
+      "-ERR wrong number of arguments for 'bless|set' command",
+    ],
+    [
+      "BLESS SCAN 0",
+      "-ERR wrong number of arguments for 'bless|scan' command",
+    ],
   ],
-  [
-    "BLESS SCAN 0",
-    "-ERR wrong number of arguments for 'bless|scan' command",
-  ],
-], []);
+  [],
+);
 
 /** Commands on keys `a`, which is blessed, and `b`, which is not; those blessed then. */
 const FATES: Readonly<Record<string, readonly string[]>> = {

@@ -91,8 +91,7 @@ for (const mode of ["no", "always"]) {
 Deno.test("a library that is loaded anew begins with its own variables", async () => {
   const test = await TestServer.start({ "lua-compile": "always" });
   const client = test.connect();
-  const library = (value: string) =>
-    `local t, n = { x = 1 }, ${value}
+  const library = (value: string) => `local t, n = { x = 1 }, ${value}
     redis.register_function('get', function() return {n, t.x} end)
     redis.register_function('set', function() t.x = t.x + 1 end)`;
   await load(client, library("1"));

@@ -83,9 +83,11 @@ Deno.test("the keys that were not changed for longest are evicted, read or not",
   assert.equal(left, ":500\r\n");
 });
 
-checkFacts("policies are named in the order of Redis 8.6", [
-  [
+checkFacts(
+  "policies are named in the order of Redis 8.6",
+  [[
     "CONFIG SET maxmemory-policy nosuch",
     "-ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy') - argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random, volatile-ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, allkeys-lrm, noeviction",
-  ],
-], ["redis"]);
+  ]],
+  ["redis"],
+);

@@ -13,13 +13,18 @@ export async function openEngine(
   test: TestServer,
   files: Files,
 ): Promise<LsmEngine> {
-  return await LsmEngine.open(test.server, test.server.get(Storage), {
-    files,
-    clock: test.server.clock,
-    module: lsmModule(),
-    tables: async (directory) => {
-      const core = await LsmCore.start(lsmModule(), 0);
-      return new LocalTables(files, directory, core, () => Promise.resolve());
+  return await LsmEngine.open(
+    test.server,
+    test.server.get(Storage),
+    {
+      files,
+      clock: test.server.clock,
+      module: lsmModule(),
+      tables: async (directory) => {
+        const core = await LsmCore.start(lsmModule(), 0);
+        return new LocalTables(files, directory, core, () => Promise.resolve());
+      },
     },
-  }, { seed: "0123456789abcdef", tablesMax: 8 });
+    { seed: "0123456789abcdef", tablesMax: 8 },
+  );
 }

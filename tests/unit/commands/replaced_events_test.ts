@@ -155,10 +155,10 @@ Deno.test("a replica tells what its master's commands replace", async () => {
     );
     await master.call("SET", "k", "w", "EX", "100");
     const event = async () => String((await listener.reply() as string[])[2]);
-    assert.deepEqual([await event(), await event()], [
-      "__keyevent@0__:overwritten",
-      "__keyevent@0__:type_changed",
-    ]);
+    assert.deepEqual(
+      [await event(), await event()],
+      ["__keyevent@0__:overwritten", "__keyevent@0__:type_changed"],
+    );
   });
 });
 

@@ -327,10 +327,10 @@ Deno.test("the tasks of the tools that start no server need no shell, and have t
   const bin = dirname(LAUNCHER);
   const { tasks } = JSON.parse(await Deno.readTextFile(`${bin}/../deno.json`));
   for (
-    const [task, tool] of [["check-files", "aikv-check"], [
-      "follow",
-      "aikv-follow",
-    ]]
+    const [task, tool] of [
+      ["check-files", "aikv-check"],
+      ["follow", "aikv-follow"],
+    ]
   ) {
     const { command } = tasks[task];
     const [program, ...args] = command.split(" ");

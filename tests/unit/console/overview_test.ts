@@ -10,10 +10,10 @@ import { warningsOf } from "../../../console/overview/warnings.ts";
 import type { Reply, Session } from "../../../console/session.ts";
 
 function histogram(counts: readonly [number, number][]): Reply {
-  return new Map<Reply, Reply>([["calls", 0], [
-    "histogram_usec",
-    new Map(counts),
-  ]]);
+  return new Map<Reply, Reply>([
+    ["calls", 0],
+    ["histogram_usec", new Map(counts)],
+  ]);
 }
 
 Deno.test("percentiles are those of the calls between two looks, over all commands", () => {

@@ -71,10 +71,11 @@ Deno.test("commands that change something are told by the command table", async 
     ["set", facts("set", ["write"])],
     [
       "config",
-      facts("config", [], [
-        facts("config|get", ["admin"]),
-        facts("config|set", ["admin"]),
-      ]),
+      facts(
+        "config",
+        [],
+        [facts("config|get", ["admin"]), facts("config|set", ["admin"])],
+      ),
     ],
   ]);
   const asked: string[] = [];

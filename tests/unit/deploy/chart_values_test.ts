@@ -180,10 +180,10 @@ programTest(
       service: { type: "LoadBalancer", nodePort: 30079 },
     }, ["--set", "auth.password=123456789012345678"]);
     const { data } = find(resources, "Secret");
-    assert.deepEqual([atob(data.default), atob(data.app)], [
-      "123456789012345678",
-      "87654321",
-    ]);
+    assert.deepEqual(
+      [atob(data.default), atob(data.app)],
+      ["123456789012345678", "87654321"],
+    );
     const { containers: [server], imagePullSecrets } =
       find(resources, "StatefulSet").spec.template.spec;
     assert.match(server.image, /:20270101$/);

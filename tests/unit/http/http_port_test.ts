@@ -99,9 +99,10 @@ Deno.test("an HTTP port stays where it is if it cannot move", async () => {
   await port.open();
   port.follow();
   http.taken.add(81);
-  const failures: Record<string, string>[] = [{ "metrics-port": "81" }, {
-    "metrics-bind": "10.9.9.9",
-  }];
+  const failures: Record<string, string>[] = [
+    { "metrics-port": "81" },
+    { "metrics-bind": "10.9.9.9" },
+  ];
   for (const failure of failures) {
     assert.match(await set(failure) ?? "", /Unable to listen/);
     assert.deepEqual([...http.open], ["127.0.0.1:80"]);

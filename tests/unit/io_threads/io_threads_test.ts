@@ -146,13 +146,16 @@ test("the socket of a path is there again when its thread has died", async () =>
   const directory = await Deno.makeTempDir({ prefix: "aikv-threads-" });
   const target = { kind: "unix", path: `${directory}/socket` } as const;
   let accepted = 0;
-  const listener = threads.listen({ ...target, permissions: 0 }, {
-    ...HOOKS,
-    onStream: (stream) => {
-      accepted++;
-      stream.close();
+  const listener = threads.listen(
+    { ...target, permissions: 0 },
+    {
+      ...HOOKS,
+      onStream: (stream) => {
+        accepted++;
+        stream.close();
+      },
     },
-  });
+  );
   await listener.whenListening;
   const count = lines.length;
   for (const line of lines.slice(-2)) line.send(null);

@@ -32,11 +32,14 @@ function read(reader: RingReader): Written[] {
 }
 
 Deno.test("records come out as they went in, wherever the ring ends", async () => {
-  const record = fc.record({
-    kind: fc.integer({ min: 1, max: 7 }),
-    connection: fc.integer({ min: 0, max: 2 ** 28 - 1 }),
-    bytes: fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 240 }),
-  }, { noNullPrototype: true });
+  const record = fc.record(
+    {
+      kind: fc.integer({ min: 1, max: 7 }),
+      connection: fc.integer({ min: 0, max: 2 ** 28 - 1 }),
+      bytes: fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 240 }),
+    },
+    { noNullPrototype: true },
+  );
   await fc.assert(fc.property(
     fc.array(fc.array(record, { maxLength: 6 }), { maxLength: 60 }),
     (batches) => {

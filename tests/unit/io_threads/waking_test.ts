@@ -33,12 +33,15 @@ async function serverWith(clients: number) {
     warn: assert.fail,
   });
   const streams: Stream[] = [];
-  threads.listen({ kind: "unix", path: "", permissions: 0 }, {
-    onStream: (stream) => streams.push(stream),
-    keepAlive: () => false,
-    onFailure: assert.fail,
-    onRefused: assert.fail,
-  });
+  threads.listen(
+    { kind: "unix", path: "", permissions: 0 },
+    {
+      onStream: (stream) => streams.push(stream),
+      keepAlive: () => false,
+      onFailure: assert.fail,
+      onRefused: assert.fail,
+    },
+  );
   const tell = (kind: number, connection: number, text: string) => {
     const bytes = new TextEncoder().encode(text);
     const start = thread.writer.add(kind, connection, bytes.length);

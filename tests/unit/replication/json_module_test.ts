@@ -31,10 +31,10 @@ Deno.test("when the format changes, a Redis needs a full sync and AiKv does not"
   assert(replica.isClosed);
   assert(!aikv.isClosed);
   for (
-    const [trait, reply] of [[AS_AIKV, "+CONTINUE"], [
-      "capa eof",
-      "+FULLRESYNC",
-    ]]
+    const [trait, reply] of [
+      [AS_AIKV, "+CONTINUE"],
+      ["capa eof", "+FULLRESYNC"],
+    ]
   ) {
     const again = server.connect();
     await again.send(`REPLCONF ${trait}`);

@@ -212,10 +212,10 @@ Deno.test("a Valkey 9 stays when a field gets an expiry, and a Valkey 8 does not
   const eight = await attach(server, "listening-port 7001", "version 8.1.0");
   await server.connect().send("HSET h f v", "HEXPIRE h 100 FIELDS 1 f");
   assert.match(await nine.replica.receive(), /HPEXPIREAT/);
-  assert.deepEqual([nine.replica.isClosed, eight.replica.isClosed], [
-    false,
-    true,
-  ]);
+  assert.deepEqual(
+    [nine.replica.isClosed, eight.replica.isClosed],
+    [false, true],
+  );
 });
 
 Deno.test("DUMP answers in the form that the client has asked for", async () => {

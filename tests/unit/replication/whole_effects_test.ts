@@ -29,11 +29,10 @@ Deno.test("only a piece that ends between commands and outside a transaction is 
 });
 
 Deno.test("a piece with REPLCONF, or with bytes that are no command, is not whole", () => {
-  const asking = encodeCommands([["SET", "a", "1"], [
-    "REPLCONF",
-    "GETACK",
-    "*",
-  ]]);
+  const asking = encodeCommands([
+    ["SET", "a", "1"],
+    ["REPLCONF", "GETACK", "*"],
+  ]);
   assert(!isWholeEffects(asking));
   for (const text of ["\n", "PING\r\n", "*0\r\n", "*1\r\n$04\r\nPING\r\n"]) {
     assert(!isWholeEffects(new TextEncoder().encode(text)), text);

@@ -94,10 +94,10 @@ Deno.test("without maxmemory a full container refuses writes, evicts nothing and
     const client = await node.connect();
     client.post("FLUSHALL", "ASYNC");
     client.post("SET", "small", "2");
-    assert.deepEqual([await client.reply(), await client.reply()], [
-      "OK",
-      "OK",
-    ]);
+    assert.deepEqual(
+      [await client.reply(), await client.reply()],
+      ["OK", "OK"],
+    );
   });
 });
 

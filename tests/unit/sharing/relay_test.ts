@@ -39,8 +39,14 @@ Deno.test("commands keep their bytes and their bounds, and damaged ones their or
   const command = () =>
     random.chance(0.2)
       ? random.pick(["PING\r\n", "\r\n", 'SET "a b" c\n'])
-      : fromBytes(frameOf(Array.from({ length: random.integer(1, 4) }, () =>
-        random.bytes(random.integer(0, 30)))));
+      : fromBytes(
+        frameOf(
+          Array.from(
+            { length: random.integer(1, 4) },
+            () => random.bytes(random.integer(0, 30)),
+          ),
+        ),
+      );
   for (let round = 0; round < scaled(200); round++) {
     const sent = Array.from({ length: random.integer(1, 8) }, command);
     assert.deepEqual(await commandsOf(sent.join(""), random), sent);

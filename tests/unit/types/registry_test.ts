@@ -133,11 +133,15 @@ Deno.test("the commands of a new type get its category, and its writes need its 
 
 Deno.test("an undeclared group or category, or one category too many, is refused", () => {
   const tableOf = (spec: CommandSpec, aclCategories: string[] = []) =>
-    new CommandTable([spec], [], [{
-      ...SKETCH,
-      commands: [spec],
-      aclCategories,
-    }]);
+    new CommandTable(
+      [spec],
+      [],
+      [{
+        ...SKETCH,
+        commands: [spec],
+        aclCategories,
+      }],
+    );
   assert.throws(() => tableOf({ ...ADD, group: "hash" }), /undeclared group/);
   assert.throws(() => tableOf({ ...ADD, acl: ["x"] }), /undeclared category/);
   const many = Array.from({ length: BITS_MAX }, (_, index) => `c${index}`);

@@ -94,9 +94,13 @@ export async function moveInLists(
   keys: readonly Key[],
 ): Promise<Outcome> {
   const [{ name: source }, { name: destination }] = keys;
-  const evaluation = await evaluate(context, statement, keys, [], [
-    ["lrange", destination, "0", "-1"],
-  ]);
+  const evaluation = await evaluate(
+    context,
+    statement,
+    keys,
+    [],
+    [["lrange", destination, "0", "-1"]],
+  );
   const moved = stringsOf(evaluation.seen[0]);
   if (moved.length === 0) return evaluation.outcome;
   if (!fits(evaluation, "list")) return WRONG;

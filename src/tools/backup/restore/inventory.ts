@@ -159,7 +159,7 @@ export async function takeInventory(
     "Measuring",
     (info) =>
       info.number("lazyfree_pending_objects") +
-            info.number("search_indexes_building") === 0
+          info.number("search_indexes_building") === 0
         ? 1
         : 0,
   );

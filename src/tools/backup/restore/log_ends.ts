@@ -38,9 +38,9 @@ async function lastWriteMs(
   );
   let lastMs = timeMs;
   for await (const segment of archive.readSegments(names)) {
-    const seen = sightingsOf(segment).findLast(({ reachedMs }) =>
-      reachedMs < programMs
-    )?.offset ?? -1;
+    const seen =
+      sightingsOf(segment).findLast(({ reachedMs }) => reachedMs < programMs)
+        ?.offset ?? -1;
     const mark = segment.marks.findLast(({ offset }) => offset <= seen);
     lastMs = Math.max(lastMs, mark?.timeMs ?? 0);
     if (seen < segment.end.offset) break;

@@ -53,6 +53,6 @@ export async function untilSettled(
     QUIET_POLLS,
     (info) =>
       info.number("search_indexes_building") +
-          info.number("lsm_checkpoint_in_progress") > 0,
+        info.number("lsm_checkpoint_in_progress") > 0,
   );
 }

@@ -31,10 +31,10 @@ import { TargetLink } from "./target_link.ts";
 const PATIENCE_MS = 60_000;
 
 /** The commands that delete the data of a master. Its memory is free when they return. */
-export const EMPTYING: readonly Command[] = [["FLUSHALL", "SYNC"], [
-  "FUNCTION",
-  "FLUSH",
-]];
+export const EMPTYING: readonly Command[] = [
+  ["FLUSHALL", "SYNC"],
+  ["FUNCTION", "FLUSH"],
+];
 
 /** The outcome of a restore. */
 export interface Totals {

@@ -61,7 +61,7 @@ function mergeHandler(call: Call): void {
     ) return reply.error("CMS: width/depth is not equal");
     if (
       cellBytes(x.countMinCellSize(source)) !==
-        cellBytes(x.countMinCellSize(target))
+      cellBytes(x.countMinCellSize(target))
     ) {
       return reply.error("CMS: cell size is not equal");
     }

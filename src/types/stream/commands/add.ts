@@ -101,10 +101,10 @@ export const xtrim: CommandSpec = {
   arity: -4,
   flags: ["write"],
   tips: ["nondeterministic_output"],
-  history: [["6.2.0", "Accepts `MINID` and `LIMIT`."], [
-    "8.2.0",
-    "Accepts `KEEPREF`, `DELREF` and `ACKED`.",
-  ]],
+  history: [
+    ["6.2.0", "Accepts `MINID` and `LIMIT`."],
+    ["8.2.0", "Accepts `KEEPREF`, `DELREF` and `ACKED`."],
+  ],
   keys: [keyAt(1, "RW", "delete")],
   arguments: [
     key("key"),

@@ -60,13 +60,14 @@ const xinfoStream: CommandSpec = {
   complexity: "O(N) for N items in the reply",
   arity: -3,
   flags: ["readonly"],
-  history: [["6.0.0", "Accepts `FULL`."], [
-    "7.0.0",
-    "Shows the first and highest deleted IDs, the entries added and read, and the lag.",
-  ], [
-    "7.2.0",
-    "Shows `active-time`; `seen-time` is the last attempt to read.",
-  ]],
+  history: [
+    ["6.0.0", "Accepts `FULL`."],
+    [
+      "7.0.0",
+      "Shows the first and highest deleted IDs, the entries added and read, and the lag.",
+    ],
+    ["7.2.0", "Shows `active-time`; `seen-time` is the last attempt to read."],
+  ],
   keys: [keyAt(2, "RO", "access")],
   arguments: [
     key("key"),

@@ -34,9 +34,9 @@ export function readMirrored(
   let older = 0;
   all.timestamps.forEach((timestamp, row) => {
     if (timestamp === occupied.timestamps[older]) older++;
-    else {all.values[row] = name === "last"
-        ? occupied.values[older] ?? NaN
-        : NaN;}
+    else {
+      all.values[row] = name === "last" ? occupied.values[older] ?? NaN : NaN;
+    }
   });
   return all;
 }

@@ -52,10 +52,11 @@ export const zadd: CommandSpec = {
   complexity: "O(M log N) for M of N members",
   arity: -4,
   flags: ["write", "denyoom", "fast"],
-  history: [["2.4.0", "Takes several members."], [
-    "3.0.2",
-    "Accepts `CH`, `INCR`, `NX` and `XX`.",
-  ], ["6.2.0", "Accepts `GT` and `LT`."]],
+  history: [
+    ["2.4.0", "Takes several members."],
+    ["3.0.2", "Accepts `CH`, `INCR`, `NX` and `XX`."],
+    ["6.2.0", "Accepts `GT` and `LT`."],
+  ],
   keys: [keyAt(1, "RW", "update")],
   arguments: [
     key("key"),

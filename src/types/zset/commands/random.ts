@@ -85,12 +85,14 @@ function zrandmemberHandler(call: Call): void {
     const entry = call.lookupReadOf(1, TYPE_ZSET);
     if (entry === WRONG) return;
     if (entry === 0) reply.null();
-    else {x.zrangeReply(
+    else {
+      x.zrangeReply(
         entry,
         drawBelow(call, x.zsetCount(entry)),
         1,
         RANGE_BARE,
-      );}
+      );
+    }
     return;
   }
   const count = readRandomCount(call, "withscores");

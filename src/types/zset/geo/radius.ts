@@ -48,10 +48,10 @@ const BY_RADIUS = {
   complexity: "O(log N + M) for M of N members in nearby cells, plus sorting",
   docFlags: ["deprecated"],
   deprecatedSince: "6.2.0",
-  history: [["6.2.0", "Accepts `ANY`."], [
-    "7.0.0",
-    "Units can be in upper case.",
-  ]],
+  history: [
+    ["6.2.0", "Accepts `ANY`."],
+    ["7.0.0", "Units can be in upper case."],
+  ],
 } as const satisfies Partial<CommandSpec>;
 
 /** `GEORADIUS` */

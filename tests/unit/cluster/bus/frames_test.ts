@@ -134,11 +134,14 @@ Deno.test("an encoded frame keeps its place, however little of it the system tak
   for (let room = 0; room <= frameOf(first).length; room++) {
     const written = [];
     const take = (bytes) => (written.push(bytes.slice()), bytes.length);
-    const output = new FrameOutput({
-      tryWrite: (bytes, count) =>
-        take(bytes.subarray(0, Math.min(count, room))),
-      write: (bytes) => Promise.resolve(take(bytes)),
-    }, { onSent: () => {}, onLost: assert.fail });
+    const output = new FrameOutput(
+      {
+        tryWrite: (bytes, count) =>
+          take(bytes.subarray(0, Math.min(count, room))),
+        write: (bytes) => Promise.resolve(take(bytes)),
+      },
+      { onSent: () => {}, onLost: assert.fail },
+    );
     const frame = frameOf(first);
     assert.ok(output.sendEncoded(frame));
     frame.fill(0);

@@ -38,10 +38,10 @@ Deno.test("only logs that end in a gap are protected, and none after a takeover"
 });
 
 Deno.test("a winner from a gap leaves the earlier epochs of that gap protected", () => {
-  const record = recordAfter({ from: at(0, 0), epoch: 3 }, {
-    from: at(2, 10),
-    epoch: 4,
-  });
+  const record = recordAfter(
+    { from: at(0, 0), epoch: 3 },
+    { from: at(2, 10), epoch: 4 },
+  );
   assert(isProtected(record, at(1, 10)));
   assert(!isProtected(record, at(2, 10)));
 });
@@ -61,10 +61,15 @@ Deno.test("a hundred recoveries keep the record small, and forget no gap", () =>
 
 Deno.test("a record with a malformed gap is invalid", () => {
   for (
-    const gaps of [null, [null], [{ epoch: 1 }], [{
-      from: at(1, -1),
-      epoch: 2,
-    }]]
+    const gaps of [
+      null,
+      [null],
+      [{ epoch: 1 }],
+      [{
+        from: at(1, -1),
+        epoch: 2,
+      }],
+    ]
   ) {
     const recovery = { floor: at(1, 1), gaps };
     assert.equal(

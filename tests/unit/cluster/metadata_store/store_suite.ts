@@ -85,10 +85,13 @@ const TESTS: Readonly<
     const second = await put(one, { "shard/2": "", "schlüssel": "x" });
     assert.ok(empty.revision < first && first < second);
     const shards = await other.read("shard/");
-    assert.deepEqual([...shards.entries.values()], [
-      { key: "shard/1", value: "a", revision: first },
-      { key: "shard/2", value: "", revision: second },
-    ]);
+    assert.deepEqual(
+      [...shards.entries.values()],
+      [
+        { key: "shard/1", value: "a", revision: first },
+        { key: "shard/2", value: "", revision: second },
+      ],
+    );
     assert.equal(shards.revision, second);
     assert.deepEqual(valuesOf(await other.read("s")), {
       "schlüssel": "x",
@@ -173,10 +176,10 @@ const TESTS: Readonly<
       },
       {
         revision: second,
-        changes: [{ key: "slot/1", value: null }, {
-          key: "slot/3",
-          value: "b",
-        }],
+        changes: [
+          { key: "slot/1", value: null },
+          { key: "slot/3", value: "b" },
+        ],
       },
     ]);
     watch.close();

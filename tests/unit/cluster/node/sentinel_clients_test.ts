@@ -209,9 +209,9 @@ Deno.test("clients follow slot 0 to another shard, while its old shard leaves", 
       (await ask(master, ...query)).map((one) => fieldsOf(one).ip);
     assert.deepEqual(await listed(REPLICAS), [replica.host]);
     assert.deepEqual(await listed(SENTINELS), [replica.host]);
-    assert.deepEqual([await roleOf(master), await roleOf(replica)], [
-      "master",
-      "slave",
-    ]);
+    assert.deepEqual(
+      [await roleOf(master), await roleOf(replica)],
+      ["master", "slave"],
+    );
     assert.deepEqual(await master.call("MGET", "a", "b"), ["1", "2"]);
   }));

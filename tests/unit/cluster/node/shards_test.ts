@@ -318,10 +318,10 @@ Deno.test("a shard that has lost its leader and its record is put together again
     master.kill();
     // The master may have gone on without them, and only the lost record said so.
     await untilLogged(world, one, /CLUSTER FAILOVER TAKEOVER on this node/);
-    assert.deepEqual([await roleOf(one), await roleOf(two)], [
-      "slave",
-      "slave",
-    ]);
+    assert.deepEqual(
+      [await roleOf(one), await roleOf(two)],
+      ["slave", "slave"],
+    );
     await one.call("CLUSTER", "FAILOVER", "TAKEOVER");
     await untilLeads(world, one);
     assert.equal(await one.call("INCR", "a"), 2);

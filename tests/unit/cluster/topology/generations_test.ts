@@ -114,9 +114,13 @@ Deno.test("an owner outranks the history of its slot in a cluster that it joins"
 Deno.test("generations that are no counts of slots make a document corrupt", () => {
   const content = JSON.parse(documentText(start()));
   for (
-    const generations of [[], { x: "1" }, { 1: "a" }, { "-1": "1" }, {
-      4294967296: "1",
-    }]
+    const generations of [
+      [],
+      { x: "1" },
+      { 1: "a" },
+      { "-1": "1" },
+      { 4294967296: "1" },
+    ]
   ) {
     const text = JSON.stringify({ ...content, generations });
     assert.equal(

@@ -129,9 +129,16 @@ Deno.test("the leader in a shard's record is its master, and elections raise its
     kind: "replicate",
     master: nodeId(1),
   });
-  const view = viewOfFirst({ ...replicated, epoch: 5 }, {
-    leaders: new Map([[shardId(1), { node: nodeId(2), epoch: 3, inSync: [] }]]),
-  });
+  const view = viewOfFirst(
+    { ...replicated, epoch: 5 },
+    {
+      leaders: new Map([[shardId(1), {
+        node: nodeId(2),
+        epoch: 3,
+        inSync: [],
+      }]]),
+    },
+  );
   // Whoever waits for an election looks at either.
   assert.equal(view.epoch, 7);
   assert.equal(view.isMaster, false);

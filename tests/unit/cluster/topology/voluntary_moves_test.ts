@@ -29,9 +29,12 @@ function withReplicas(
 ): ClusterDocument {
   return replicas.reduce(
     (all, node) =>
-      changed(all, node, { kind: "replicate", master: nodeId(master) }, {
-        isMaster: (id) => id !== nodeId(node),
-      }),
+      changed(
+        all,
+        node,
+        { kind: "replicate", master: nodeId(master) },
+        { isMaster: (id) => id !== nodeId(node) },
+      ),
     document,
   );
 }

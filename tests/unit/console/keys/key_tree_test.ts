@@ -88,11 +88,10 @@ Deno.test("the greatest come first, in the tree by their sum", () => {
 Deno.test("a folder's memory is reckoned from the keys that have been measured", () => {
   const table = tableOf({ "a:1": 10, "a:2": 30, "a:3": NaN, "a:4": NaN });
   const { count, size, isSizeExact } = new KeyTree(table).summary(0, 4);
-  assert.deepEqual({ count, size, isSizeExact }, {
-    count: 4,
-    size: 80,
-    isSizeExact: false,
-  });
+  assert.deepEqual(
+    { count, size, isSizeExact },
+    { count: 4, size: 80, isSizeExact: false },
+  );
 });
 
 Deno.test("whatever is open and sorted, all keys of open folders are there once", async () => {

@@ -72,10 +72,10 @@ Deno.test("the type and dimension of a binary vector are told from its bytes", (
     }
   }
   for (
-    const values of [[new Uint8Array(16).fill(255)], [
-      new Uint8Array(8),
-      new Uint8Array(12),
-    ]]
+    const values of [
+      [new Uint8Array(16).fill(255)],
+      [new Uint8Array(8), new Uint8Array(12)],
+    ]
   ) {
     assert.equal(guessHashField("v", values).doubt, "binary data");
   }

@@ -39,9 +39,9 @@ Deno.test("it ends after its time, and says why else it has ended", async () => 
   assert.deepEqual([tap.isRefused, tap.outcome], [true, "NOPERM no"]);
   tap.start(LIMITS);
   session.asked[2].give(null);
-  assert.deepEqual([tap.isRefused, tap.outcome], [
-    false,
-    "The connection was lost.",
-  ]);
+  assert.deepEqual(
+    [tap.isRefused, tap.outcome],
+    [false, "The connection was lost."],
+  );
   assert(session.asked.every(({ isOpen }) => !isOpen));
 });

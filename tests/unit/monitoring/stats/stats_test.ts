@@ -19,11 +19,10 @@ Deno.test("errors are counted by their first word, ERR without a short one", () 
       `${"X".repeat(31)} too long`,
     ]
   ) stats.countError(text);
-  assert.deepEqual([...stats.errors], [
-    ["ERR", 4],
-    ["WRONGTYPE", 1],
-    ["X".repeat(30), 1],
-  ]);
+  assert.deepEqual(
+    [...stats.errors],
+    [["ERR", 4], ["WRONGTYPE", 1], ["X".repeat(30), 1]],
+  );
   assert.equal(stats.errorReplies, 6);
 });
 

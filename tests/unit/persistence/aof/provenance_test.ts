@@ -222,11 +222,12 @@ Deno.test("an emptied document goes in a log of Redis 8, and stays in all others
   ];
   for (const { base, parts, exists } of cases) {
     const { client } = await started(
-      logOf(base, ...parts, ["JSON.SET", "j", "$", "[1]"], [
-        "JSON.DEL",
-        "j",
-        "$[0]",
-      ]),
+      logOf(
+        base,
+        ...parts,
+        ["JSON.SET", "j", "$", "[1]"],
+        ["JSON.DEL", "j", "$[0]"],
+      ),
     );
     assert.equal(await client.send("EXISTS j"), `:${exists}\r\n`);
   }

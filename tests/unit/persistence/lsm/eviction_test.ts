@@ -30,7 +30,7 @@ for (const samples of [5, 64]) {
     const values = await client.send(readHot);
     const evictOne = (): boolean =>
       test.server.core.x.coldEvict(EVICT_LRU, 0, samples, test.nowMs) ===
-        COLD_EVICT_DONE;
+      COLD_EVICT_DONE;
 
     for (let i = 0; i < KEYS / 2; i++) assert.ok(evictOne());
     const { fetches } = engine.keys;

@@ -143,11 +143,10 @@ Deno.test("a table is what the document says", async () => {
     propertiesAt,
     propertiesStored,
   ] = Array.from({ length: 6 }, footer.u32);
-  assert.deepEqual([footer.u32(), footer.u32(), footer.u32()], [
-    number,
-    2,
-    PROBES,
-  ]);
+  assert.deepEqual(
+    [footer.u32(), footer.u32(), footer.u32()],
+    [number, 2, PROBES],
+  );
   assert.equal(footer.u32(), core.crc32c(file.subarray(-48, -12)));
   assert.equal(text(footer.take(8)), "AiKvLSMT");
 
@@ -335,8 +334,8 @@ Deno.test("a table of version 1 with a corrupt filter, index or properties is sa
       () => Promise.resolve(),
     );
     assert.equal(found!.problems.length, 1);
-    const [table] = readState(files, DIRECTORY, (b) =>
-      own.crc32c(b))!.state.levels[0];
+    const [table] =
+      readState(files, DIRECTORY, (b) => own.crc32c(b))!.state.levels[0];
     const entries: Entry[] = [];
     const lost = new Salvage(
       own,

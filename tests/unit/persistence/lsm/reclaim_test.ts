@@ -85,10 +85,11 @@ Deno.test("a batch that arrives during a merge within level 0 stays the newest",
   const held = Promise.withResolvers<void>();
   gate = held.promise;
   for (let i = 1; i <= 6; i++) {
-    await write(store, [["key:000", `${i}`], ["key:999", "x"], [
-      "key:500",
-      null,
-    ]]);
+    await write(store, [
+      ["key:000", `${i}`],
+      ["key:999", "x"],
+      ["key:500", null],
+    ]);
   }
   held.resolve();
   await store.idle();

@@ -56,10 +56,13 @@ Deno.test("what a batch committed is there, in order, and after opening again", 
 
 Deno.test("of several changes of a key in one batch the last counts", async () => {
   const store = await openStore(new MemoryFiles());
-  await write(store, [["a", "1"], ["b", "1"], ["a", "2"], ["b", null], [
-    "a",
-    "3",
-  ]]);
+  await write(store, [
+    ["a", "1"],
+    ["b", "1"],
+    ["a", "2"],
+    ["b", null],
+    ["a", "3"],
+  ]);
   assert.deepEqual(await readAll(store), [["a", "3"]]);
   assert.equal(await read(store, "b"), null);
   await store.close();

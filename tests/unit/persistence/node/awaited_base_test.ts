@@ -37,10 +37,11 @@ const isRewriting = async (node) =>
   /aof_rewrite_in_progress:1/.test(await node.call("INFO", "persistence"));
 
 for (
-  const [policy, write] of [["always", WRITES[0]], ["always", WRITES[1]], [
-    "no",
-    WRITES[0],
-  ]]
+  const [policy, write] of [
+    ["always", WRITES[0]],
+    ["always", WRITES[1]],
+    ["no", WRITES[0]],
+  ]
 ) {
   Deno.test(`under ${policy}, ${write[0]} waits for the base and survives a kill`, () =>
     simulate(async (world) => {

@@ -60,7 +60,7 @@ async function open(
     },
     close: () =>
       server.lifecycle.shutdown({ save: false, now: true, force: false }) ===
-        "ending",
+      "ending",
     advance: (ms) => server.debug.advanceTime(ms),
     async [Symbol.asyncDispose]() {
       guest.exit(1);

@@ -90,9 +90,11 @@ Deno.test("libraries of Redis 7.0's release candidates are loaded", async () => 
 
 Deno.test("a file with a library that cannot be is not loaded", async () => {
   for (
-    const record of [[245, "#!lua name=a\nreturn 1"], [245, "x"], [
-      ...[246, "old", "LUA", 0, "error('x')"],
-    ]]
+    const record of [
+      [245, "#!lua name=a\nreturn 1"],
+      [245, "x"],
+      [...[246, "old", "LUA", 0, "error('x')"]],
+    ]
   ) {
     const files = new MemoryFiles();
     files.put("dump.rdb", fileOf(...record));

@@ -37,10 +37,11 @@ async function load(test: TestServer, bytes: Uint8Array, pieceBytes = 1e6) {
 
 Deno.test("the checksum is that of the lz4 program, however the bytes are split", () => {
   for (
-    const [text, expected] of [["", 0x02cc5d05], ["abcdefg", 0x9dd093b3], [
-      WORD.repeat(7),
-      0x962a269c,
-    ]] as const
+    const [text, expected] of [
+      ["", 0x02cc5d05],
+      ["abcdefg", 0x9dd093b3],
+      [WORD.repeat(7), 0x962a269c],
+    ] as const
   ) {
     const bytes = Uint8Array.from(utf8(text));
     for (let at = 0; at <= bytes.length; at++) {

@@ -46,10 +46,10 @@ export function anyFilesSuite(testInDirectory: TestInDirectory): void {
       files.remove(b);
       const bytes = new Uint8Array(3);
       file.readAt(bytes, 0);
-      assert.deepEqual([new TextDecoder().decode(bytes), textOf(files, a)], [
-        "old",
-        "new",
-      ]);
+      assert.deepEqual(
+        [new TextDecoder().decode(bytes), textOf(files, a)],
+        ["old", "new"],
+      );
       assert.ok(file.stat().inode !== files.stat(a)!.inode);
       assert.deepEqual(files.readDirectory(directory), ["a"]);
       file.close();

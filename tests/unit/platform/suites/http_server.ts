@@ -48,10 +48,13 @@ export function httpServerSuite(test: Test, make: () => HttpServers): void {
         socket.on("data", (bytes) => text += bytes).on("error", () => {});
         socket.on("close", () => resolve(text));
         socket.write(
-          Array.from({ length: count }, (_, i) =>
-            `GET /${i} HTTP/1.1\r\nHost: x\r\n${
-              i === count - 1 ? "Connection: close\r\n" : ""
-            }\r\n`).join(""),
+          Array.from(
+            { length: count },
+            (_, i) =>
+              `GET /${i} HTTP/1.1\r\nHost: x\r\n${
+                i === count - 1 ? "Connection: close\r\n" : ""
+              }\r\n`,
+          ).join(""),
         );
       });
     assert.deepEqual(

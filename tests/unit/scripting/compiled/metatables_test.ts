@@ -91,10 +91,10 @@ Deno.test("compiled code reaches neither the libraries nor the metatable of stri
 Deno.test("the interpreter's library is not given compiled metamethods to call", () => {
   checkInterpreted(
     "return ('a'):gsub('.', setmetatable({}, { __index = function() return 0 end }))",
-    ...["", ", nil, 1"].map((more) =>
-      `local meta = { __lt = function() return 0 end }
-      table.sort({ setmetatable({}, meta), setmetatable({}, meta) }${more})`
-    ),
+    ...["", ", nil, 1"].map((
+      more,
+    ) => `local meta = { __lt = function() return 0 end }
+      table.sort({ setmetatable({}, meta), setmetatable({}, meta) }${more})`),
   );
 });
 

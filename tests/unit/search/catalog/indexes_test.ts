@@ -247,8 +247,9 @@ serverTest(
     await run(server, "FT.CREATE i SKIPINITIALSCAN SCHEMA t TEXT");
     await run(server, "HSET new t word");
     const query = "redis.call('FT.SEARCH', 'i', '*')";
-    const scriptOf = (between: string) =>
-      `redis.call('HSET', 'old', 't', 'other') redis.call('DEL', 'new') ${between}
+    const scriptOf = (
+      between: string,
+    ) => `redis.call('HSET', 'old', 't', 'other') redis.call('DEL', 'new') ${between}
       redis.call('HSET', 'old', 'u', 1) ${between} error('on purpose')`;
     for (const between of ["", query]) {
       await assert.rejects(

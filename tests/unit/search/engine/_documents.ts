@@ -192,10 +192,13 @@ export class Random {
     const children = () => [child(), child(), ...this.some(1, child)];
     const choice = this.below(depth === 0 ? 12 : 22);
     if (choice < 6) {
-      const fields = this.pick([undefined, undefined, [title], [body], [
-        body,
-        title,
-      ]]);
+      const fields = this.pick([
+        undefined,
+        undefined,
+        [title],
+        [body],
+        [body, title],
+      ]);
       const pattern = choice
         ? this.pattern()
         : { kind: "exact", text: "\x01a" } as const;

@@ -55,10 +55,10 @@ coreTest(
   "batches have each key that always matches exactly once, across garbage collections",
   (core) => {
     const [index, random] = [filled(core), new Random(1)];
-    const matches = index.matches({
-      root: termOf("comm", "prefix"),
-      knn: undefined,
-    }, { scorer: "TFIDF" });
+    const matches = index.matches(
+      { root: termOf("comm", "prefix"), knn: undefined },
+      { scorer: "TFIDF" },
+    );
     const keys: string[] = [];
     for (let batch; (batch = finish(matches.next())).length > 0;) {
       keys.push(...batch.map(({ key }) => key));

@@ -32,11 +32,10 @@ function search(
   expansionsMax?: number,
 ) {
   return finish(
-    index.search({ root, knn: undefined }, {
-      scorer: "BM25STD",
-      limit,
-      expansionsMax,
-    }),
+    index.search(
+      { root, knn: undefined },
+      { scorer: "BM25STD", limit, expansionsMax },
+    ),
   );
 }
 
@@ -159,11 +158,10 @@ coreTest(
       );
     }
     const { total, hits } = search(index, termOf("word"), 2);
-    assert.deepEqual([total, ...hits.map(({ key }) => key)], [
-      20_000,
-      "k17000",
-      "k0",
-    ]);
+    assert.deepEqual(
+      [total, ...hits.map(({ key }) => key)],
+      [20_000, "k17000", "k0"],
+    );
   },
 );
 

@@ -91,9 +91,8 @@ Deno.test("under light writes, a graph in memory takes in a far smaller one", ()
   }));
   const count = (pressure: Pressure, hasFiles: boolean) =>
     [...dueRuns(graphs, { ...LIMITS, hasFiles }, pressure)].length;
-  assert.deepEqual([
-    count("light", false),
-    count("light", true),
-    count("heavy", false),
-  ], [1, 0, 0]);
+  assert.deepEqual(
+    [count("light", false), count("light", true), count("heavy", false)],
+    [1, 0, 0],
+  );
 });

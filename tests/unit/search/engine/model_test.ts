@@ -27,10 +27,10 @@ function allMatches(
   root: QueryNode,
   scorer: typeof SCORERS[number],
 ) {
-  const matches = index.matches({ root, knn: undefined }, {
-    scorer,
-    expansionsMax: 9999,
-  });
+  const matches = index.matches(
+    { root, knn: undefined },
+    { scorer, expansionsMax: 9999 },
+  );
   const hits = [];
   for (let batch; (batch = finish(matches.next())).length > 0;) {
     hits.push(...batch);
@@ -49,8 +49,10 @@ function assertQuery(
   const query = { root, knn: undefined };
   const scorer = random.below(2) ? "BM25STD" : random.pick(SCORERS);
   const label = `${scorer} ${
-    JSON.stringify(root, (name, value) =>
-      name.startsWith("field") ? undefined : value)
+    JSON.stringify(
+      root,
+      (name, value) => name.startsWith("field") ? undefined : value,
+    )
   }`;
   const expected = model.matches(root, scorer);
   const hits = allMatches(index, root, scorer);
@@ -253,10 +255,10 @@ Deno.test("a query that lacks memory at any allocation fails, or has all its hit
     const query = () => [
       allMatches(index, root, "TFIDF"),
       finish(
-        index.search({ root, knn: undefined }, {
-          scorer: "BM25STD",
-          limit: 200,
-        }),
+        index.search(
+          { root, knn: undefined },
+          { scorer: "BM25STD", limit: 200 },
+        ),
       ),
     ];
     assert.deepEqual(withLeastMemory(core, query), query());

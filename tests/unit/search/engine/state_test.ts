@@ -120,17 +120,16 @@ Deno.test("a corrupt state with a valid checksum is refused, or gives an index t
       for (const by of [title, price]) {
         const sort = { by, isAscending: true };
         finish(
-          index.search({ root: ALL, knn: undefined }, {
-            scorer: "BM25STD",
-            limit: 5,
-            sort,
-          }),
+          index.search(
+            { root: ALL, knn: undefined },
+            { scorer: "BM25STD", limit: 5, sort },
+          ),
         );
         finish(
-          index.search({ root: random.query(), knn: undefined }, {
-            scorer: "TFIDF",
-            limit: 5,
-          }),
+          index.search(
+            { root: random.query(), knn: undefined },
+            { scorer: "TFIDF", limit: 5 },
+          ),
         );
       }
       const knn = {

@@ -78,10 +78,13 @@ for (const algorithm of ["FLAT", "HNSW"] as const) {
     ]);
     const odd = { ...termOf("odd"), weight: 2 };
     assert.deepEqual(
-      search({ root: odd, knn }, {
-        accepts: (key) => key !== "k13",
-        sort: { by: price, isAscending: true },
-      }),
+      search(
+        { root: odd, knn },
+        {
+          accepts: (key) => key !== "k13",
+          sort: { by: price, isAscending: true },
+        },
+      ),
       ["k15 2 22.5625", "k9 2 1.5625", "k7 2 10.5625"],
     );
     assert.deepEqual(search({ root: termOf("absent"), knn }), []);
@@ -99,9 +102,10 @@ for (const algorithm of ["FLAT", "HNSW"] as const) {
       children: [range, { kind: "keys", weight: 1, keys: ["k0"] }],
     };
     assert.deepEqual(
-      search({ root, knn: undefined }, {
-        sort: { by: "d", isAscending: false },
-      }),
+      search(
+        { root, knn: undefined },
+        { sort: { by: "d", isAscending: false } },
+      ),
       ["k12 0 3.0625", "k9 0 1.5625", "k0 0 undefined"],
     );
     index.free();

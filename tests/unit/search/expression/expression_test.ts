@@ -36,18 +36,21 @@ function assertErrors(cases: Record<string, RegExp>) {
 }
 
 Deno.test("operators have their usual precedence and associativity", () =>
-  assertResults({
-    "1+2*3": 7,
-    "2*3^2": 18,
-    "2^3^2": 512,
-    "10-3-2": 5,
-    "@n-1": 4,
-    "1 - -1": 2,
-    "1 || 0 && 0": 1,
-    "!@n == 4": 1,
-    "!0 && 0": 0,
-    "1 + 1 == 2": 1,
-  }, { n: 5 }));
+  assertResults(
+    {
+      "1+2*3": 7,
+      "2*3^2": 18,
+      "2^3^2": 512,
+      "10-3-2": 5,
+      "@n-1": 4,
+      "1 - -1": 2,
+      "1 || 0 && 0": 1,
+      "!@n == 4": 1,
+      "!0 && 0": 0,
+      "1 + 1 == 2": 1,
+    },
+    { n: 5 },
+  ));
 
 Deno.test("arithmetic converts strings, and is floating-point", () => {
   assertResults({
@@ -81,13 +84,16 @@ Deno.test("a string is compared with a string as bytes, and with a number as a n
 });
 
 Deno.test("a missing property is an error unless exists guards it", () => {
-  assertResults({
-    "exists(@gone) && @gone > 1": 0,
-    "!exists(@gone) || @gone > 1": 1,
-    "case(exists(@gone), @gone, 'none')": "none",
-    "exists(@null)": 1,
-    "@a\\-b": 3,
-  }, { null: null, "a-b": 3 });
+  assertResults(
+    {
+      "exists(@gone) && @gone > 1": 0,
+      "!exists(@gone) || @gone > 1": 1,
+      "case(exists(@gone), @gone, 'none')": "none",
+      "exists(@null)": 1,
+      "@a\\-b": 3,
+    },
+    { null: null, "a-b": 3 },
+  );
   assertErrors({ "@gone + 1": /consider using EXISTS.* for gone$/ });
 });
 
@@ -118,23 +124,26 @@ Deno.test("string functions work on bytes", () => {
 });
 
 Deno.test("date functions use UTC and C's conversions", () =>
-  assertResults({
-    "timefmt(@t)": "2024-02-29T13:05:09Z",
-    "timefmt(@t, '%a %-d %B %y, %l%P, day %j, week %V%%')":
-      "Thu 29 February 24,  1pm, day 060, week 09%",
-    "timefmt(1609459200, '%G-%V')": "2020-53",
-    "timefmt(inf)": null,
-    "parsetime('2024-02-29 1:05:09 pm', '%F %r')": 1709211909,
-    "parsetime('29 feb 24', '%d %b %y') == day(@t)": 1,
-    "parsetime('13', '%m')": null,
-    "timefmt(month(@t))": "2024-02-01T00:00:00Z",
-    "@t - hour(@t)": 309,
-    "@t - minute(@t)": 9,
-    "format('%s %s %s', year(@t), monthofyear(@t), dayofmonth(@t))":
-      "2024 1 29",
-    "format('%s %s', dayofweek(@t), dayofyear(@t))": "4 59",
-    "year(-1)": null,
-  }, { t: 1709211909 }));
+  assertResults(
+    {
+      "timefmt(@t)": "2024-02-29T13:05:09Z",
+      "timefmt(@t, '%a %-d %B %y, %l%P, day %j, week %V%%')":
+        "Thu 29 February 24,  1pm, day 060, week 09%",
+      "timefmt(1609459200, '%G-%V')": "2020-53",
+      "timefmt(inf)": null,
+      "parsetime('2024-02-29 1:05:09 pm', '%F %r')": 1709211909,
+      "parsetime('29 feb 24', '%d %b %y') == day(@t)": 1,
+      "parsetime('13', '%m')": null,
+      "timefmt(month(@t))": "2024-02-01T00:00:00Z",
+      "@t - hour(@t)": 309,
+      "@t - minute(@t)": 9,
+      "format('%s %s %s', year(@t), monthofyear(@t), dayofmonth(@t))":
+        "2024 1 29",
+      "format('%s %s', dayofweek(@t), dayofyear(@t))": "4 59",
+      "year(-1)": null,
+    },
+    { t: 1709211909 },
+  ));
 
 Deno.test("geodistance takes each point as a string or as two numbers", () =>
   assertResults({

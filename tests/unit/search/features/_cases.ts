@@ -110,9 +110,14 @@ const REPLIES = [
       "jon|smyth|@g:{b}",
       ...command("VERBATIM LOAD 1 n APPLY matched_terms() AS m SORTBY 1 @n"),
     ),
-    [3, ["n", "1", "m", ["jon"]], ["n", "2", "m", ["smyth"]], ["n", "3", "m", [
-      "b",
-    ]]],
+    [
+      3,
+      ["n", "1", "m", ["jon"]],
+      ["n", "2", "m", ["smyth"]],
+      ["n", "3", "m", [
+        "b",
+      ]],
+    ],
   ],
   [command("FT.SEARCH bare red NOCONTENT WITHSCORES SCORER DISMAX"), [
     1,

@@ -122,10 +122,10 @@ serverTest(
           server,
           `FT.SEARCH i * NOCONTENT SORTBY ${field} ${order} LIMIT 0 2`,
         );
-      assert.deepEqual([await keys("ASC"), await keys("DESC")], [
-        [3, "a", "b"],
-        [3, "c", "b"],
-      ]);
+      assert.deepEqual(
+        [await keys("ASC"), await keys("DESC")],
+        [[3, "a", "b"], [3, "c", "b"]],
+      );
     }
   },
 );

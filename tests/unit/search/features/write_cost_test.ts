@@ -105,9 +105,16 @@ Deno.test("versions of a word list share their table, and none changes", () => {
   const branch = first.with(["d"], "1");
   assert.equal(second.table, first.table);
   assert.deepEqual([...first], [["a", ["1"]], ["b", ["1"]]]);
-  assert.deepEqual([...second], [["a", ["1"]], ["b", ["1", "2"]], ["c", [
-    "2",
-  ]]]);
+  assert.deepEqual(
+    [...second],
+    [
+      ["a", ["1"]],
+      ["b", ["1", "2"]],
+      ["c", [
+        "2",
+      ]],
+    ],
+  );
   assert.deepEqual([...branch.keys()], ["a", "b", "d"]);
   assert.deepEqual([...WordList.EMPTY], []);
   assert.equal(WordList.EMPTY.with(["b", "a", "a"], "1").digest, first.digest);

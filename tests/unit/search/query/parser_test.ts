@@ -97,22 +97,25 @@ Deno.test("in dialect 2 a space binds tighter than a bar, and an operator takes 
 });
 
 Deno.test("in dialect 1 adjacent words are one operand, and a bar binds tighter than a space", () => {
-  assertParsed({
-    'x y | "z" w': "and(or(and(x y) z) w)",
-    "-x y": "not(and(x y))",
-    "@t:x y|z": "or(and(x@t y@t) z@t)",
-    "@t:x the y": "and(x@t y)",
-    "@t:x @u:y": "and(x@t y@u)",
-    "@t:(x @u:y)": "and(x@t none)",
-    "@tag:{x} @tag:{y} | @n:[(1 +inf]": "and({x} or({y} (1,Infinity]))",
-    '"x y the z"': "and0<(x y z)",
-    '"the x"': "SEARCH_SYNTAX Syntax error at offset 1 near the",
-    "@unknown:x | @t:[1 2]": "or(none none)",
-    "(*)": "SEARCH_SYNTAX Syntax error at offset 0 near ",
-    "@t:(@n:[0 10])": "[0,10]",
-    "$w": "SEARCH_SYNTAX Syntax error at offset 0 near w",
-    "*=>[KNN 1 @v $v]": "SEARCH_SYNTAX Syntax error at offset 1 near ",
-  }, { dialect: 1 });
+  assertParsed(
+    {
+      'x y | "z" w': "and(or(and(x y) z) w)",
+      "-x y": "not(and(x y))",
+      "@t:x y|z": "or(and(x@t y@t) z@t)",
+      "@t:x the y": "and(x@t y)",
+      "@t:x @u:y": "and(x@t y@u)",
+      "@t:(x @u:y)": "and(x@t none)",
+      "@tag:{x} @tag:{y} | @n:[(1 +inf]": "and({x} or({y} (1,Infinity]))",
+      '"x y the z"': "and0<(x y z)",
+      '"the x"': "SEARCH_SYNTAX Syntax error at offset 1 near the",
+      "@unknown:x | @t:[1 2]": "or(none none)",
+      "(*)": "SEARCH_SYNTAX Syntax error at offset 0 near ",
+      "@t:(@n:[0 10])": "[0,10]",
+      "$w": "SEARCH_SYNTAX Syntax error at offset 0 near w",
+      "*=>[KNN 1 @v $v]": "SEARCH_SYNTAX Syntax error at offset 1 near ",
+    },
+    { dialect: 1 },
+  );
 });
 
 Deno.test("punctuation separates words, unless it is escaped or an operator", () => {
@@ -153,20 +156,24 @@ Deno.test("patterns are folded, and an affix needs two bytes", () => {
 });
 
 Deno.test("a word is expanded to its synonyms and stems, in the fields that are stemmed", () => {
-  assertParsed({
-    "running": "or(running +run run)",
-    "kid=>{$weight: 2}": "or(kid ~young +kid)^2",
-    "@t|u:cats": "or(cats@t@u +cat@t cat@t)",
-    '@u:cats "cats" 12 $k': "and(cats@u cats 12 3)",
-  }, { verbatim: false });
-  assertParsed({ kindern: "or(kindern +kind kind)" }, {
-    verbatim: false,
-    language: "German",
-  });
+  assertParsed(
+    {
+      "running": "or(running +run run)",
+      "kid=>{$weight: 2}": "or(kid ~young +kid)^2",
+      "@t|u:cats": "or(cats@t@u +cat@t cat@t)",
+      '@u:cats "cats" 12 $k': "and(cats@u cats 12 3)",
+    },
+    { verbatim: false },
+  );
+  assertParsed(
+    { kindern: "or(kindern +kind kind)" },
+    { verbatim: false, language: "German" },
+  );
   assertParsed({ kid: "or(kid ~young)" }, { verbatim: false, noStems: true });
-  assertParsed({ x: "SEARCH_PARSE_ARGS No such language" }, {
-    language: "klingon",
-  });
+  assertParsed(
+    { x: "SEARCH_PARSE_ARGS No such language" },
+    { language: "klingon" },
+  );
 });
 
 Deno.test("tags may be escaped, quoted, patterns or parameters", () => {
@@ -210,26 +217,27 @@ Deno.test("attributes apply to the operand before them", () => {
 });
 
 Deno.test("the command's options restrict fields, distances and documents", () => {
-  assertParsed({ 'x @t:y "z w"': "and2<(x@u none and0<(z@u w@u))" }, {
-    inFields: ["u"],
-    slop: 2,
-    inOrder: true,
-  });
-  assertParsed({ x: "and([1,2) geo keys x)" }, {
-    filters: [["n", "1", "(2"]],
-    geoFilters: [["g", "1", "2", "3", "m"]],
-    inKeys: ["k"],
-  });
+  assertParsed(
+    { 'x @t:y "z w"': "and2<(x@u none and0<(z@u w@u))" },
+    { inFields: ["u"], slop: 2, inOrder: true },
+  );
+  assertParsed(
+    { x: "and([1,2) geo keys x)" },
+    {
+      filters: [["n", "1", "(2"]],
+      geoFilters: [["g", "1", "2", "3", "m"]],
+      inKeys: ["k"],
+    },
+  );
 });
 
 Deno.test("KNN takes its settings in brackets or as attributes, and checks them", () => {
   const knn = (text: string) => parseQuery(text, OPTIONS).knn!;
   const plain = knn("*=>[KNN $k @v $v]");
-  assert.deepEqual([plain.k, plain.distanceName, plain.vector.length], [
-    3,
-    "__v_score",
-    8,
-  ]);
+  assert.deepEqual(
+    [plain.k, plain.distanceName, plain.vector.length],
+    [3, "__v_score", 8],
+  );
   for (
     const text of [
       "(x y)=>[knn 1 @v $v EF_RUNTIME $k HYBRID_POLICY batches AS D]",
@@ -237,11 +245,10 @@ Deno.test("KNN takes its settings in brackets or as attributes, and checks them"
     ]
   ) {
     const { efRuntime, hybridPolicy, distanceName } = knn(text);
-    assert.deepEqual([efRuntime, hybridPolicy, distanceName], [
-      3,
-      "BATCHES",
-      "D",
-    ]);
+    assert.deepEqual(
+      [efRuntime, hybridPolicy, distanceName],
+      [3, "BATCHES", "D"],
+    );
   }
   const refusals = {
     "*=>[KNN 1 @v $k]":

@@ -55,17 +55,17 @@ Deno.test("stop words take no position, and values of one field are 100 apart", 
 Deno.test("a word is followed by its synonym groups", () => {
   const synonyms = new Map([["boy", ["g"]], ["kid", ["g"]]]);
   const { texts } = analyze(schemaOf({ f: "TEXT" }), () => ["BOY"], synonyms);
-  assert.deepEqual([texts[0].terms, texts[0].positions], [["boy", "\x02g"], [
-    1,
-    1,
-  ]]);
+  assert.deepEqual(
+    [texts[0].terms, texts[0].positions],
+    [["boy", "\x02g"], [1, 1]],
+  );
 });
 
 Deno.test("a document's own language and score apply, if they are valid", () => {
-  const schema = schemaOf({ f: "TEXT" }, {
-    languageField: "l",
-    scoreField: "s",
-  });
+  const schema = schemaOf(
+    { f: "TEXT" },
+    { languageField: "l", scoreField: "s" },
+  );
   const run = (values: Record<string, string>) => {
     const { score, texts } = analyze(
       schema,
@@ -120,10 +120,10 @@ Deno.test("numbers, points and vectors are read from strings and from JSON", () 
   );
   const { values } =
     analyzeOne("VECTOR", [[[1, 2], [3, 4]]], JSON_INDEX).vectors[0];
-  assert.deepEqual(values.map(({ buffer }) => [...new Float32Array(buffer)]), [[
-    1,
-    2,
-  ], [3, 4]]);
+  assert.deepEqual(values.map(({ buffer }) => [...new Float32Array(buffer)]), [
+    [1, 2],
+    [3, 4],
+  ]);
 });
 
 Deno.test("JSON numbers are rounded to the nearest half-precision number", () => {

@@ -6,11 +6,12 @@ import { pipeline } from "../../../property/_damaged_store.ts";
 import { startCluster } from "../../cluster/node/_nodes.ts";
 
 const CREATE = "FT.CREATE i SCHEMA t TEXT u TEXT".split(" ");
-const DOCUMENTS = [["{a}", "t", "name"], ["{b}", "t", "name"], [
-  "{c}",
-  "u",
-  "game",
-], ["{d}", "t", "lame"]];
+const DOCUMENTS = [
+  ["{a}", "t", "name"],
+  ["{b}", "t", "name"],
+  ["{c}", "u", "game"],
+  ["{d}", "t", "lame"],
+];
 const NEAR_FAME = [["0.5", "name"], ["0.25", "game"], ["0.25", "lame"]];
 
 /** Runs commands on a server with the documents, and checks each reply. */

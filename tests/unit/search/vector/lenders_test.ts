@@ -41,10 +41,10 @@ coreTest(
   (core) => {
     const vectors = filled(core);
     vectors.put(7, [7, 0]);
-    const matches = vectors.index.matches({
-      root: ALL,
-      knn: vectors.knn([7.25, 0], 3),
-    }, { scorer: undefined });
+    const matches = vectors.index.matches(
+      { root: ALL, knn: vectors.knn([7.25, 0], 3) },
+      { scorer: undefined },
+    );
     for (const id of IDS) vectors.put(id, [id, 0]);
     vectors.index.remove("6");
     settle(vectors.index);

@@ -65,12 +65,15 @@ async function writeChain(
     const bytes = toBytes(`${chain} ${timeMs}`);
     const chunks = [sha256Hex(bytes)];
     await archive.writeChunk(chunks[0], bytes);
-    await archive.writeSnapshot({ chain, ...pointAt(timeMs) }, {
-      engine: "memory",
-      databases: 1,
-      source: "",
-      files: [{ name: "dump.rdb", sizeBytes: 0, identity: "", chunks }],
-    });
+    await archive.writeSnapshot(
+      { chain, ...pointAt(timeMs) },
+      {
+        engine: "memory",
+        databases: 1,
+        source: "",
+        files: [{ name: "dump.rdb", sizeBytes: 0, identity: "", chunks }],
+      },
+    );
   }
 }
 
@@ -193,10 +196,10 @@ Deno.test("slots that moved to a shard before its first snapshot are a gap", asy
   });
   await writeChain(archive, "b", [400, 1000], [500], { 400: "0-9" });
   const { runs } = await readTimeline(archive);
-  assert.deepEqual(windowsOf(runs), [{ startMs: 0, endMs: 309 }, {
-    startMs: 500,
-    endMs: 1000,
-  }]);
+  assert.deepEqual(windowsOf(runs), [
+    { startMs: 0, endMs: 309 },
+    { startMs: 500, endMs: 1000 },
+  ]);
   assert.equal(planAt(runs, 400), "the archive lacks 10 slots at that time");
 });
 
@@ -232,11 +235,12 @@ Deno.test("a late upload of a killed process does not disturb the log of its suc
 Deno.test("retention that is killed at any step keeps the period, and the next pass completes it", async () => {
   const original = new MemoryStorage();
   await writeChain(new Archive(original), "server", [0, 300], [50]);
-  await writeChain(new Archive(original), "server", [400, 1500], [
-    450,
-    750,
-    1250,
-  ]);
+  await writeChain(
+    new Archive(original),
+    "server",
+    [400, 1500],
+    [450, 750, 1250],
+  );
   await new Archive(original).writeChunk("0".repeat(64), toBytes("abandoned"));
   const complete = new MemoryStorage(original.objects);
   const deleted = await prune(new Archive(complete), LOCK, 500, 1500, () => {});
@@ -318,10 +322,8 @@ Deno.test("an idle segment can be read after a running backup has replaced it", 
   await assert.rejects(archive.readSegment(name), /is missing/);
   await writeChain(archive, "a", [0, 200], []);
   const { end, stream, marks, slots } = await archive.readSegment(name);
-  assert.deepEqual([end, stream.length, marks, slots[0].owned], [
-    name.end,
-    0,
-    [],
-    "0-16383",
-  ]);
+  assert.deepEqual(
+    [end, stream.length, marks, slots[0].owned],
+    [name.end, 0, [], "0-16383"],
+  );
 });

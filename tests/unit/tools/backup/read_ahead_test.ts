@@ -12,10 +12,11 @@ const ITEMS = Array.from({ length: 80 }, (_, index) => index);
 
 Deno.test("results come in order, and the reads ahead are bounded in number and size", async () => {
   for (
-    const [bytes, expected] of [[1, READS_MAX], [READ_AHEAD_BYTES_MAX / 4, 4], [
-      READ_AHEAD_BYTES_MAX * 2,
-      1,
-    ]]
+    const [bytes, expected] of [
+      [1, READS_MAX],
+      [READ_AHEAD_BYTES_MAX / 4, 4],
+      [READ_AHEAD_BYTES_MAX * 2, 1],
+    ]
   ) {
     const results = [];
     let most = 0;

@@ -97,9 +97,10 @@ Deno.test("what cannot work is refused: itself, chains, too few databases", () =
   assertFound(found(chained, {}), /^note: .*replica of m:1/);
   assertFound(found(chained, {}, "--switch"), /^stop: .*Use that master/);
   assertFound(
-    found({ info: ["db20:keys=1,expires=0,avg_ttl=0"] }, {
-      settings: { databases: "16" },
-    }),
+    found(
+      { info: ["db20:keys=1,expires=0,avg_ttl=0"] },
+      { settings: { databases: "16" } },
+    ),
     /^stop: .*database 20.*--databases 21/,
   );
   assertFound(
@@ -238,10 +239,10 @@ Deno.test("a setting is copied only over a default, and never if it belongs to t
       ["acl-pubsub-default", "allchannels", "resetchannels", []],
     ] as const
   ) {
-    const results = found({ settings: { [name]: old } }, {
-      info: WITH_FILE,
-      settings: { [name]: fresh },
-    });
+    const results = found(
+      { settings: { [name]: old } },
+      { info: WITH_FILE, settings: { [name]: fresh } },
+    );
     assert.deepEqual(results.map((one) => one.split(":")[0]), expected, name);
   }
 });
@@ -394,8 +395,9 @@ Deno.test("a user of the same name prevents the cutover unless it is a copy", ()
   assert(preventsCutover({ users: [] }, {}), "ACL LIST is refused");
   // The operator authenticates with the new password of `default`.
   assert(
-    !preventsCutover({ users: ["user default on #a"] }, {
-      users: ["user default on #b"],
-    }),
+    !preventsCutover(
+      { users: ["user default on #a"] },
+      { users: ["user default on #b"] },
+    ),
   );
 });

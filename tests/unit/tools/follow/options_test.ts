@@ -46,11 +46,10 @@ Deno.test("passwords may come from the environment, with the user from the URL",
     AIKV_FROM_PASSWORD: "one",
     AIKV_TO_PASSWORD: "two",
   });
-  assert.deepEqual([from.user, from.password, to.password], [
-    "me",
-    "one",
-    "two",
-  ]);
+  assert.deepEqual(
+    [from.user, from.password, to.password],
+    ["me", "one", "two"],
+  );
 });
 
 Deno.test("a command line that cannot be understood says why, without passwords", () => {

@@ -128,12 +128,10 @@ Deno.test("the configuration file overrides the defaults, and its ports count up
   const told = settingsOf(folder).map((one) => [
     ...[one.port, one.tlsPort, one.clusterSharedPort, one.appendonly],
   ]);
-  assert.deepEqual(told, [[7000, 7100, 22000, false], [
-    7001,
-    7101,
-    22000,
-    false,
-  ]]);
+  assert.deepEqual(told, [
+    [7000, 7100, 22000, false],
+    [7001, 7101, 22000, false],
+  ]);
 });
 
 Deno.test("the formats of earlier releases are read, and a later one is refused", () => {
@@ -142,12 +140,15 @@ Deno.test("the formats of earlier releases are read, and a later one is refused"
   const put = (name, value) =>
     files.put(`/c/${name}`, new TextEncoder().encode(JSON.stringify(value)));
   put("cluster.json", { format: 1, nodes: 4, replicas: 1, joined: 2 });
-  assert.deepEqual([folder.numbers, folder.facts.plan.change.shards], [[
-    1,
-    2,
-    3,
-    4,
-  ], 2]);
+  assert.deepEqual(
+    [folder.numbers, folder.facts.plan.change.shards],
+    [[
+      1,
+      2,
+      3,
+      4,
+    ], 2],
+  );
   put("cluster.json", {
     format: 2,
     nodes: 3,
@@ -156,9 +157,12 @@ Deno.test("the formats of earlier releases are read, and a later one is refused"
     removed: [2],
   });
   const { change, retired } = startIn(files).facts.plan;
-  assert.deepEqual([folder.numbers, change, retired], [[1, 3, 4], undefined, [
-    "local/2",
-  ]]);
+  assert.deepEqual(
+    [folder.numbers, change, retired],
+    [[1, 3, 4], undefined, [
+      "local/2",
+    ]],
+  );
   assert.equal(folder.hasOldFormat, false);
 
   const [own, ...others] = [..."abcd"].map((host) => ({ host, port: 6379 }));
@@ -173,11 +177,10 @@ Deno.test("the formats of earlier releases are read, and a later one is refused"
     leaving: [],
   });
   const { facts } = folder;
-  assert.deepEqual([
-    facts.own,
-    facts.plan.nodes.length,
-    facts.plan.voters.length,
-  ], ["a:6379", 4, 3]);
+  assert.deepEqual(
+    [facts.own, facts.plan.nodes.length, facts.plan.voters.length],
+    ["a:6379", 4, 3],
+  );
   folder.facts = facts;
   assert.equal(files.stat("/c/machines.json"), null);
 

@@ -81,8 +81,8 @@ Deno.test("a command line that cannot be meant says what is wrong", () => {
 
 Deno.test("TLS files are found from the working directory, and other files from each node's", () => {
   const { directives } = parse("start --tls-cert-file s.crt --logfile log");
-  assert.deepEqual(directives, [["tls-cert-file", "/user/s.crt"], [
-    "logfile",
-    "log",
-  ]]);
+  assert.deepEqual(directives, [
+    ["tls-cert-file", "/user/s.crt"],
+    ["logfile", "log"],
+  ]);
 });

@@ -65,11 +65,14 @@ const SAMPLES: readonly Sample[] = [
     encoding: "sliced-array",
     commands: (
       key,
-    ) => [[
-      "ARMSET",
-      key,
-      ...times(20, (i) => [`${i ** 9}`, KINDS[i % KINDS.length]]).flat(),
-    ], ["ARSEEK", key, "7"]],
+    ) => [
+      [
+        "ARMSET",
+        key,
+        ...times(20, (i) => [`${i ** 9}`, KINDS[i % KINDS.length]]).flat(),
+      ],
+      ["ARSEEK", key, "7"],
+    ],
   },
   {
     name: "ring",

@@ -72,11 +72,10 @@ export const fixture: Fixture = {
   large: (
     key,
     { bytes },
-  ) => [["BF.RESERVE", key, "1e-9", `${Math.ceil(bytes / 5)}`], [
-    "BF.MADD",
-    key,
-    ...times(5000, String),
-  ]],
+  ) => [
+    ["BF.RESERVE", key, "1e-9", `${Math.ceil(bytes / 5)}`],
+    ["BF.MADD", key, ...times(5000, String)],
+  ],
   touches: (key) => ({
     write: `BF.ADD ${key} new`,
     read: `BF.EXISTS ${key} 7`,

@@ -52,11 +52,10 @@ export const fixture: Fixture = {
   large: (
     key,
     { bytes },
-  ) => [["CMS.INITBYDIM", key, `${Math.min(bytes / 16, 32_768_000)}`, "4"], [
-    "CMS.INCRBY",
-    key,
-    ...times(5000, String),
-  ]],
+  ) => [
+    ["CMS.INITBYDIM", key, `${Math.min(bytes / 16, 32_768_000)}`, "4"],
+    ["CMS.INCRBY", key, ...times(5000, String)],
+  ],
   touches: (key) => ({
     write: `CMS.INCRBY ${key} new 1`,
     read: `CMS.QUERY ${key} 8`,

@@ -103,10 +103,11 @@ Deno.test("a script builds the filter that commands build, and a failed one leav
   for (const key of ["k", "plain"]) send(node, `CF.RESERVE ${key} 32`);
   node.run("EVAL", script, "1", "k");
   for (
-    const [command, count] of [["ADD", 300], ["DEL", 280], [
-      "ADD",
-      100,
-    ]] as const
+    const [command, count] of [
+      ["ADD", 300],
+      ["DEL", 280],
+      ["ADD", 100],
+    ] as const
   ) {
     times(count, (i) => node.run(`CF.${command}`, "plain", `${i + 1}`));
   }

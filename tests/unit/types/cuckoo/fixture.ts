@@ -67,12 +67,10 @@ export const fixture: Fixture = {
   large: (
     key,
     { bytes },
-  ) => [["CF.RESERVE", key, `${Math.min(bytes, 2 ** 29)}`], [
-    "CF.INSERT",
-    key,
-    "ITEMS",
-    ...times(5000, String),
-  ]],
+  ) => [
+    ["CF.RESERVE", key, `${Math.min(bytes, 2 ** 29)}`],
+    ["CF.INSERT", key, "ITEMS", ...times(5000, String)],
+  ],
   touches: (key) => ({
     write: `CF.ADD ${key} new`,
     read: `CF.EXISTS ${key} 7`,

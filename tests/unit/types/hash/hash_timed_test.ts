@@ -23,52 +23,64 @@ const NO_COUNT = "-ERR Number of fields must be a positive integer";
 const MISMATCH =
   "-ERR The `numfields` parameter must match the number of arguments";
 
-checkFacts("HEXPIRE takes its condition before the fields, or behind them", [
-  ...HASH_AND_TEXT,
-  ["HEXPIRE h 100 FIELDS 1 a NX", "*1 :1"],
-  ["HEXPIRE h 100 NX FIELDS 2 a b", "*2 :0 :1"],
-  ["HEXPIRE h 50 GT FIELDS 1 a GT", "*1 :0"],
-  ["HPEXPIREAT h 33177117420000 FIELDS 2 a c xx", "*2 :1 :0"],
-  ["HEXPIRE h 100 FIELDS 2 a nx LT", "*2 :1 :-2"],
-  ["HEXPIRE none 100 FIELDS 1 a XX", "*1 :-2"],
-], ["redis"]);
+checkFacts(
+  "HEXPIRE takes its condition before the fields, or behind them",
+  [
+    ...HASH_AND_TEXT,
+    ["HEXPIRE h 100 FIELDS 1 a NX", "*1 :1"],
+    ["HEXPIRE h 100 NX FIELDS 2 a b", "*2 :0 :1"],
+    ["HEXPIRE h 50 GT FIELDS 1 a GT", "*1 :0"],
+    ["HPEXPIREAT h 33177117420000 FIELDS 2 a c xx", "*2 :1 :0"],
+    ["HEXPIRE h 100 FIELDS 2 a nx LT", "*2 :1 :-2"],
+    ["HEXPIRE none 100 FIELDS 1 a XX", "*1 :-2"],
+  ],
+  ["redis"],
+);
 
-checkFacts("HEXPIRE refuses what it cannot mean", [
-  ...HASH_AND_TEXT,
-  ["HEXPIRE text x FIELDS 1 a", NO_HASH],
-  ["HEXPIRE h x X 1 a", "-ERR value is not an integer or out of range"],
-  ["HEXPIRE h 9 FIELDS 1 a NX XX", "-ERR Multiple condition flags specified"],
+checkFacts(
+  "HEXPIRE refuses what it cannot mean",
   [
-    "HEXPIRE h 9 FIELDS 1 a FIELDS 1 b",
-    "-ERR FIELDS keyword specified multiple times",
+    ...HASH_AND_TEXT,
+    ["HEXPIRE text x FIELDS 1 a", NO_HASH],
+    ["HEXPIRE h x X 1 a", "-ERR value is not an integer or out of range"],
+    ["HEXPIRE h 9 FIELDS 1 a NX XX", "-ERR Multiple condition flags specified"],
+    [
+      "HEXPIRE h 9 FIELDS 1 a FIELDS 1 b",
+      "-ERR FIELDS keyword specified multiple times",
+    ],
+    ["HEXPIRE h 9 FIELDS 2 a", "-ERR wrong number of arguments"],
+    ["HEXPIRE h 9 FIELDS 1 a b", "-ERR unknown argument: b"],
+    ["HEXPIRE h 9 X 1 a", "-ERR unknown argument: X"],
+    ["HEXPIRE h 9 FIELDS 0 a", NO_FIELDS],
+    ["HEXPIRE h 9 FIELDS x a", NO_FIELDS],
+    ["HEXPIRE h 9 FIELDS 2147483648 a", NO_FIELDS],
+    ["HEXPIRE h 9 NX NX NX", "-ERR missing FIELDS argument"],
+    [
+      "HEXPIRE h 9 NX FIELDS 1",
+      "-ERR FIELDS requires at least numfields and one field argument",
+    ],
+    ["HTTL h FIELDS 1 a", "*1 :-1"],
   ],
-  ["HEXPIRE h 9 FIELDS 2 a", "-ERR wrong number of arguments"],
-  ["HEXPIRE h 9 FIELDS 1 a b", "-ERR unknown argument: b"],
-  ["HEXPIRE h 9 X 1 a", "-ERR unknown argument: X"],
-  ["HEXPIRE h 9 FIELDS 0 a", NO_FIELDS],
-  ["HEXPIRE h 9 FIELDS x a", NO_FIELDS],
-  ["HEXPIRE h 9 FIELDS 2147483648 a", NO_FIELDS],
-  ["HEXPIRE h 9 NX NX NX", "-ERR missing FIELDS argument"],
-  [
-    "HEXPIRE h 9 NX FIELDS 1",
-    "-ERR FIELDS requires at least numfields and one field argument",
-  ],
-  ["HTTL h FIELDS 1 a", "*1 :-1"],
-], ["redis"]);
+  ["redis"],
+);
 
-checkFacts("HGETDEL refuses what it cannot mean", [
-  ...HASH_AND_TEXT,
-  ["HGETDEL text FIELDS 2 a", NO_HASH],
+checkFacts(
+  "HGETDEL refuses what it cannot mean",
   [
-    "HGETDEL h X 1 a",
-    "-ERR Mandatory argument FIELDS is missing or not at the right position",
+    ...HASH_AND_TEXT,
+    ["HGETDEL text FIELDS 2 a", NO_HASH],
+    [
+      "HGETDEL h X 1 a",
+      "-ERR Mandatory argument FIELDS is missing or not at the right position",
+    ],
+    ["HGETDEL h FIELDS 0 a", NO_COUNT],
+    ["HGETDEL h FIELDS x a", NO_COUNT],
+    ["HGETDEL none FIELDS 2 a", MISMATCH],
+    ["HGETDEL h FIELDS 1 a b", MISMATCH],
+    ["HLEN h", ":3"],
   ],
-  ["HGETDEL h FIELDS 0 a", NO_COUNT],
-  ["HGETDEL h FIELDS x a", NO_COUNT],
-  ["HGETDEL none FIELDS 2 a", MISMATCH],
-  ["HGETDEL h FIELDS 1 a b", MISMATCH],
-  ["HLEN h", ":3"],
-], ["redis"]);
+  ["redis"],
+);
 
 const ONE_TIME =
   "-ERR Only one of EX, PX, EXAT, PXAT or PERSIST arguments can be specified";
@@ -115,27 +127,31 @@ checkFacts(
 const ONE_TIME_OF_HSETEX =
   "-ERR Only one of EX, PX, EXAT, PXAT or KEEPTTL arguments can be specified";
 
-checkFacts("HSETEX refuses what it cannot mean", [
-  ...HASH_AND_TEXT,
-  ["HSETEX text FIELDS 1 a 1", NO_HASH],
-  // It reads its options before it looks for the key.
-  ["HSETEX text FIELDS 2 a 1", "-ERR wrong number of arguments"],
-  ["HSETEX h EX 10 KEEPTTL FIELDS 1 a 1", ONE_TIME_OF_HSETEX],
+checkFacts(
+  "HSETEX refuses what it cannot mean",
   [
-    "HSETEX h FNX FXX FIELDS 1 a 1",
-    "-ERR Only one of FXX or FNX arguments can be specified",
+    ...HASH_AND_TEXT,
+    ["HSETEX text FIELDS 1 a 1", NO_HASH],
+    // It reads its options before it looks for the key.
+    ["HSETEX text FIELDS 2 a 1", "-ERR wrong number of arguments"],
+    ["HSETEX h EX 10 KEEPTTL FIELDS 1 a 1", ONE_TIME_OF_HSETEX],
+    [
+      "HSETEX h FNX FXX FIELDS 1 a 1",
+      "-ERR Only one of FXX or FNX arguments can be specified",
+    ],
+    [
+      "HSETEX h NX XX FIELDS 1 a 1",
+      "-ERR Only one of XX or NX arguments can be specified",
+      [],
+    ],
+    ["HSETEX h NX FNX EX 10", "-ERR missing FIELDS argument", []],
+    ["HSETEX h PERSIST FIELDS 1 a 1", "-ERR unknown argument: PERSIST"],
+    ["HSETEX h FIELDS 1 a 1 b", "-ERR unknown argument: b"],
+    ["HSETEX h FIELDS 2 a 1 b", "-ERR wrong number of arguments"],
+    ["HGETALL h", "*6 a 1 b 2 c 3"],
   ],
-  [
-    "HSETEX h NX XX FIELDS 1 a 1",
-    "-ERR Only one of XX or NX arguments can be specified",
-    [],
-  ],
-  ["HSETEX h NX FNX EX 10", "-ERR missing FIELDS argument", []],
-  ["HSETEX h PERSIST FIELDS 1 a 1", "-ERR unknown argument: PERSIST"],
-  ["HSETEX h FIELDS 1 a 1 b", "-ERR unknown argument: b"],
-  ["HSETEX h FIELDS 2 a 1 b", "-ERR wrong number of arguments"],
-  ["HGETALL h", "*6 a 1 b 2 c 3"],
-], ["redis"]);
+  ["redis"],
+);
 
 const STORING = "HSETEX stores all fields, or none that does not meet";
 
@@ -157,16 +173,20 @@ checkFacts(`${STORING} the conditions`, [
   ["HGETALL h", "*8 a 6 b 2 c 3 d 8"],
 ]);
 
-checkFacts(`${STORING} Valkey's conditions about the key`, [
-  ...HASH_AND_TEXT,
-  ["HSETEX h NX FIELDS 1 d 4", ":0"],
-  ["HSETEX none XX FIELDS 1 a 1", ":0"],
-  ["EXISTS none", ":0"],
-  ["HSETEX h FXX XX FIELDS 1 a 6", ":1"],
-  ["HSETEX none NX FNX FIELDS 1 a 1", ":1"],
-  ["HGET h a", "6"],
-  ["EXISTS none", ":1"],
-], ["valkey"]);
+checkFacts(
+  `${STORING} Valkey's conditions about the key`,
+  [
+    ...HASH_AND_TEXT,
+    ["HSETEX h NX FIELDS 1 d 4", ":0"],
+    ["HSETEX none XX FIELDS 1 a 1", ":0"],
+    ["EXISTS none", ":0"],
+    ["HSETEX h FXX XX FIELDS 1 a 6", ":1"],
+    ["HSETEX none NX FNX FIELDS 1 a 1", ":1"],
+    ["HGET h a", "6"],
+    ["EXISTS none", ":1"],
+  ],
+  ["valkey"],
+);
 
 check("HGETDEL propagates that the fields are gone", [
   { command: "HGETDEL h FIELDS 2 a b", reply: "*2\r\n$-1\r\n$-1\r\n" },

@@ -536,11 +536,10 @@ Deno.test("RESP3 clients get arrays where RedisJSON gives them", () =>
     ["JSON.TYPE none $.a", [null]],
     ["JSON.GET doc .a1", '{"b":{"c":4}}'],
     ["JSON.GET doc FORMAT STRING $.a1", '[{"b":{"c":4}}]'],
-    ["JSON.GET doc FORMAT EXPAND1 $.a1 $.t[*]", [['{"b":{"c":4}}'], [
-      true,
-      null,
-      '{"x":[]}',
-    ]]],
+    ["JSON.GET doc FORMAT EXPAND1 $.a1 $.t[*]", [
+      ['{"b":{"c":4}}'],
+      [true, null, '{"x":[]}'],
+    ]],
     ["JSON.GET doc FORMAT EXPAND $.a1", [[
       new Map([["b", new Map([["c", 4]])]]),
     ]]],

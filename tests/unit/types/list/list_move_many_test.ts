@@ -6,60 +6,68 @@ import { DirectClient } from "../../../property/_direct_client.ts";
 import { checkFacts } from "../../commands/reply_facts.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 
-checkFacts("several elements move to another list in one of two orders", [
-  ["RPUSH mylist 1 2 3 4", ":4"],
-  ["LMOVEM mylist myotherlist LEFT LEFT COUNT 2 OBO", "*2 2 1"],
-  ["LRANGE mylist 0 -1", "*2 3 4"],
-  ["LRANGE myotherlist 0 -1", "*2 2 1"],
-  ["LMOVEM mylist myotherlist LEFT LEFT EXACTLY 5 BULK", "*-1"],
-  ["RPUSH somelist a b c", ":3"],
-  ["LMOVEM somelist somelist LEFT LEFT EXACTLY 2 OBO", "*2 b a"],
-  ["LRANGE somelist 0 -1", "*3 b a c"],
-  ["LMOVEM somelist somelist LEFT RIGHT COUNT 2 BULK", "*2 b a"],
-  ["LRANGE somelist 0 -1", "*3 c b a"],
-  ["LMOVEM somelist other LEFT RIGHT", "*1 c"],
-  ["LMOVEM somelist other LEFT RIGHT COUNT 100 BULK", "*2 b a"],
-  ["EXISTS somelist", ":0"],
-  ["LRANGE other 0 -1", "*3 c b a"],
-  ["LMOVEM none other LEFT RIGHT", "*-1"],
-  ["LMOVEM none other LEFT RIGHT COUNT 5 BULK", "*-1"],
-  ["BLMOVEM other o RIGHT RIGHT 0 COUNT 2 BULK", "*2 b a"],
-  ["BLMOVEM other o RIGHT LEFT 0", "*1 c"],
-  ["LRANGE o 0 -1", "*3 c b a"],
-], []);
+checkFacts(
+  "several elements move to another list in one of two orders",
+  [
+    ["RPUSH mylist 1 2 3 4", ":4"],
+    ["LMOVEM mylist myotherlist LEFT LEFT COUNT 2 OBO", "*2 2 1"],
+    ["LRANGE mylist 0 -1", "*2 3 4"],
+    ["LRANGE myotherlist 0 -1", "*2 2 1"],
+    ["LMOVEM mylist myotherlist LEFT LEFT EXACTLY 5 BULK", "*-1"],
+    ["RPUSH somelist a b c", ":3"],
+    ["LMOVEM somelist somelist LEFT LEFT EXACTLY 2 OBO", "*2 b a"],
+    ["LRANGE somelist 0 -1", "*3 b a c"],
+    ["LMOVEM somelist somelist LEFT RIGHT COUNT 2 BULK", "*2 b a"],
+    ["LRANGE somelist 0 -1", "*3 c b a"],
+    ["LMOVEM somelist other LEFT RIGHT", "*1 c"],
+    ["LMOVEM somelist other LEFT RIGHT COUNT 100 BULK", "*2 b a"],
+    ["EXISTS somelist", ":0"],
+    ["LRANGE other 0 -1", "*3 c b a"],
+    ["LMOVEM none other LEFT RIGHT", "*-1"],
+    ["LMOVEM none other LEFT RIGHT COUNT 5 BULK", "*-1"],
+    ["BLMOVEM other o RIGHT RIGHT 0 COUNT 2 BULK", "*2 b a"],
+    ["BLMOVEM other o RIGHT LEFT 0", "*1 c"],
+    ["LRANGE o 0 -1", "*3 c b a"],
+  ],
+  [],
+);
 
 const SYNTAX = "-ERR syntax error";
 const COUNT = "-ERR count should be greater than 0";
 const WRONG_TYPE =
   "-WRONGTYPE Operation against a key holding the wrong kind of value";
 
-checkFacts("LMOVEM and BLMOVEM refuse what they cannot mean", [
-  ["RPUSH src a b c", ":3"],
-  ["SET text x", "+OK"],
+checkFacts(
+  "LMOVEM and BLMOVEM refuse what they cannot mean",
   [
-    "LMOVEM src dst LEFT",
-    "-ERR wrong number of arguments for 'lmovem' command",
+    ["RPUSH src a b c", ":3"],
+    ["SET text x", "+OK"],
+    [
+      "LMOVEM src dst LEFT",
+      "-ERR wrong number of arguments for 'lmovem' command",
+    ],
+    ["LMOVEM src dst LEFT RIGHT COUNT 0 BULK", COUNT],
+    ["LMOVEM src dst LEFT RIGHT EXACTLY 0 BULK", COUNT],
+    ["LMOVEM src dst LEFT RIGHT COUNT -1 BULK", COUNT],
+    ["LMOVEM src dst LEFT RIGHT COUNT a BULK", COUNT],
+    ["LMOVEM src dst LEFT RIGHT COUNT 2", SYNTAX],
+    ["LMOVEM src dst LEFT RIGHT COUNT 2 OBO extra", SYNTAX],
+    ["LMOVEM src dst LEFT RIGHT bad 2 OBO", SYNTAX],
+    ["LMOVEM src dst LEFT RIGHT COUNT 2 bad", SYNTAX],
+    ["LMOVEM src dst bad RIGHT COUNT 2 OBO", SYNTAX],
+    ["LMOVEM src dst LEFT bad COUNT 2 OBO", SYNTAX],
+    ["BLMOVEM src dst LEFT RIGHT 0 COUNT 2", SYNTAX],
+    [
+      "BLMOVEM src dst LEFT RIGHT x COUNT 2 OBO",
+      "-ERR timeout is not a float or out of range",
+    ],
+    ["LMOVEM text dst LEFT RIGHT", WRONG_TYPE],
+    ["LMOVEM src text LEFT RIGHT COUNT 2 BULK", WRONG_TYPE],
+    ["LMOVEM src text LEFT RIGHT EXACTLY 4 BULK", "*-1"],
+    ["LRANGE src 0 -1", "*3 a b c"],
   ],
-  ["LMOVEM src dst LEFT RIGHT COUNT 0 BULK", COUNT],
-  ["LMOVEM src dst LEFT RIGHT EXACTLY 0 BULK", COUNT],
-  ["LMOVEM src dst LEFT RIGHT COUNT -1 BULK", COUNT],
-  ["LMOVEM src dst LEFT RIGHT COUNT a BULK", COUNT],
-  ["LMOVEM src dst LEFT RIGHT COUNT 2", SYNTAX],
-  ["LMOVEM src dst LEFT RIGHT COUNT 2 OBO extra", SYNTAX],
-  ["LMOVEM src dst LEFT RIGHT bad 2 OBO", SYNTAX],
-  ["LMOVEM src dst LEFT RIGHT COUNT 2 bad", SYNTAX],
-  ["LMOVEM src dst bad RIGHT COUNT 2 OBO", SYNTAX],
-  ["LMOVEM src dst LEFT bad COUNT 2 OBO", SYNTAX],
-  ["BLMOVEM src dst LEFT RIGHT 0 COUNT 2", SYNTAX],
-  [
-    "BLMOVEM src dst LEFT RIGHT x COUNT 2 OBO",
-    "-ERR timeout is not a float or out of range",
-  ],
-  ["LMOVEM text dst LEFT RIGHT", WRONG_TYPE],
-  ["LMOVEM src text LEFT RIGHT COUNT 2 BULK", WRONG_TYPE],
-  ["LMOVEM src text LEFT RIGHT EXACTLY 4 BULK", "*-1"],
-  ["LRANGE src 0 -1", "*3 a b c"],
-], []);
+  [],
+);
 
 /** Moves as Redis defines them: all are taken before any is put down. */
 function move(

@@ -179,18 +179,22 @@ checkFacts("fields get a time while memory is short, as keys do", [
   ["HPEXPIREAT h 1 FIELDS 1 f", "*1 :2"],
 ]);
 
-checkFacts("members get a time while memory is short, but none is added", [
-  ["SADD s a", ":1"],
-  ["CONFIG SET maxmemory 1", "+OK"],
+checkFacts(
+  "members get a time while memory is short, but none is added",
   [
-    "SADDEX s EX 100 MEMBERS 1 b",
-    "-OOM command not allowed when used memory > 'maxmemory'.",
+    ["SADD s a", ":1"],
+    ["CONFIG SET maxmemory 1", "+OK"],
+    [
+      "SADDEX s EX 100 MEMBERS 1 b",
+      "-OOM command not allowed when used memory > 'maxmemory'.",
+    ],
+    ["SEXPIRE s 100 MEMBERS 1 a", "*1 :1"],
+    ["SPEXPIRE s 100000 MEMBERS 1 a", "*1 :1"],
+    ["SEXPIREAT s 9999999999 MEMBERS 1 a", "*1 :1"],
+    ["SPEXPIREAT s 1 MEMBERS 1 a", "*1 :2"],
   ],
-  ["SEXPIRE s 100 MEMBERS 1 a", "*1 :1"],
-  ["SPEXPIRE s 100000 MEMBERS 1 a", "*1 :1"],
-  ["SEXPIREAT s 9999999999 MEMBERS 1 a", "*1 :1"],
-  ["SPEXPIREAT s 1 MEMBERS 1 a", "*1 :2"],
-], []);
+  [],
+);
 
 Deno.test("COMMAND INFO says that the time left of fields and members depends on the clock", async () => {
   const client = (await TestServer.start()).connect();

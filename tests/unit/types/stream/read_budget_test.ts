@@ -4,19 +4,26 @@ import assert from "node:assert/strict";
 import { checkFacts } from "../../commands/reply_facts.ts";
 import { TestServer } from "../../commands/server_harness.ts";
 
-checkFacts("MAXCOUNT and MAXSIZE are positive, and are not taken for keys", [
-  ["XREAD MAXCOUNT 0 STREAMS a 0", "-ERR MAXCOUNT must be a positive integer"],
-  ["XREAD MAXSIZE -1 STREAMS a 0", "-ERR MAXSIZE must be a positive integer"],
+checkFacts(
+  "MAXCOUNT and MAXSIZE are positive, and are not taken for keys",
   [
-    "XREAD MAXSIZE x STREAMS a 0",
-    "-ERR value is not an integer or out of range",
+    [
+      "XREAD MAXCOUNT 0 STREAMS a 0",
+      "-ERR MAXCOUNT must be a positive integer",
+    ],
+    ["XREAD MAXSIZE -1 STREAMS a 0", "-ERR MAXSIZE must be a positive integer"],
+    [
+      "XREAD MAXSIZE x STREAMS a 0",
+      "-ERR value is not an integer or out of range",
+    ],
+    [
+      "XREAD MAXCOUNT 2 COUNT 3 STREAMS a 0",
+      "-ERR MAXCOUNT must be greater than or equal to COUNT",
+    ],
+    ["COMMAND GETKEYS XREAD MAXCOUNT 1 MAXSIZE 1 STREAMS a b 0 0", "*2 a b"],
   ],
-  [
-    "XREAD MAXCOUNT 2 COUNT 3 STREAMS a 0",
-    "-ERR MAXCOUNT must be greater than or equal to COUNT",
-  ],
-  ["COMMAND GETKEYS XREAD MAXCOUNT 1 MAXSIZE 1 STREAMS a b 0 0", "*2 a b"],
-], []);
+  [],
+);
 
 /** Streams `a` and `b` with three entries of 31 bytes of RESP each, and a group `g`. */
 async function start() {

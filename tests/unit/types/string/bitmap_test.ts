@@ -117,13 +117,17 @@ Deno.test("proto-max-bulk-len bounds what bits may be set", async () => {
   assert.equal(await client.send("SETBIT k 8388608 1"), ":1\r\n");
 });
 
-checkFacts("BITCOUNT counts from a start to the end, as in Valkey", [
-  ["SET k abc", "+OK"],
-  ["BITCOUNT k 1", ":7"],
-  ["BITCOUNT k -1", ":4"],
-  ["BITCOUNT k x", "-ERR value is not an integer or out of range"],
-  ["BITCOUNT none 5", ":0"],
-], ["valkey"]);
+checkFacts(
+  "BITCOUNT counts from a start to the end, as in Valkey",
+  [
+    ["SET k abc", "+OK"],
+    ["BITCOUNT k 1", ":7"],
+    ["BITCOUNT k -1", ":4"],
+    ["BITCOUNT k x", "-ERR value is not an integer or out of range"],
+    ["BITCOUNT none 5", ":0"],
+  ],
+  ["valkey"],
+);
 
 checkFacts("BITCOUNT tells apart ends that a double cannot", [
   ["SET k abc", "+OK"],

@@ -10,51 +10,63 @@ const NO_DIGEST = "-ERR must be exactly 16 hexadecimal characters";
 const NO_STRING =
   "-WRONGTYPE Operation against a key holding the wrong kind of value";
 
-checkFacts("DIGEST replies XXH3 of a string", [
-  ['SET key1 "Hello world"', "+OK"],
-  ["DIGEST key1", "b6acb9d84a38ff74"],
-  ["DIGEST nosuch", NULL],
-  ['SET key1 ""', "+OK"],
-  ["DIGEST key1", "2d06800538d394c2"],
-  // A number is hashed as its digits, and a digest has zeroes in front.
-  ["SET number 91", "+OK"],
-  ["DIGEST number", "004901d6d0084f13"],
-  ["SET long x", "+OK"],
-  ["SETRANGE long 5000 y", ":5001"],
-  ["DIGEST long", "ea1e7688dcef414c"],
-  ["RPUSH list a", ":1"],
-  ["DIGEST list", NO_STRING],
-  ["DIGEST", "-ERR wrong number of arguments for 'digest' command"],
-], ["redis"]);
+checkFacts(
+  "DIGEST replies XXH3 of a string",
+  [
+    ['SET key1 "Hello world"', "+OK"],
+    ["DIGEST key1", "b6acb9d84a38ff74"],
+    ["DIGEST nosuch", NULL],
+    ['SET key1 ""', "+OK"],
+    ["DIGEST key1", "2d06800538d394c2"],
+    // A number is hashed as its digits, and a digest has zeroes in front.
+    ["SET number 91", "+OK"],
+    ["DIGEST number", "004901d6d0084f13"],
+    ["SET long x", "+OK"],
+    ["SETRANGE long 5000 y", ":5001"],
+    ["DIGEST long", "ea1e7688dcef414c"],
+    ["RPUSH list a", ":1"],
+    ["DIGEST list", NO_STRING],
+    ["DIGEST", "-ERR wrong number of arguments for 'digest' command"],
+  ],
+  ["redis"],
+);
 
-checkFacts("SET replaces a value only if it is as the option says", [
-  ["SET k v", "+OK"],
-  ["SET k w IFEQ v", "+OK"],
-  ["SET k x IFEQ v", NULL],
-  ["SET k x ifeq w GET", "w"],
-  ["SET k y IFEQ w GET", "x"],
-  ["SET k y IFNE x", NULL],
-  ["SET k y IFNE w", "+OK"],
-  ["SET k 7 IFNE x GET", "y"],
-  ["SET k b IFEQ 07", NULL],
-  ["SET k b IFDEQ 06eed105b82285fb", NULL],
-  ["SET k b IFDNE 06eed105b82285fa", NULL],
-  ["SET k b IFDEQ 06EED105B82285FA", "+OK"],
-  ["SET k c IFDNE 06eed105b82285fa", "+OK"],
-  ["GET k", "c"],
-], ["redis"]);
+checkFacts(
+  "SET replaces a value only if it is as the option says",
+  [
+    ["SET k v", "+OK"],
+    ["SET k w IFEQ v", "+OK"],
+    ["SET k x IFEQ v", NULL],
+    ["SET k x ifeq w GET", "w"],
+    ["SET k y IFEQ w GET", "x"],
+    ["SET k y IFNE x", NULL],
+    ["SET k y IFNE w", "+OK"],
+    ["SET k 7 IFNE x GET", "y"],
+    ["SET k b IFEQ 07", NULL],
+    ["SET k b IFDEQ 06eed105b82285fb", NULL],
+    ["SET k b IFDNE 06eed105b82285fa", NULL],
+    ["SET k b IFDEQ 06EED105B82285FA", "+OK"],
+    ["SET k c IFDNE 06eed105b82285fa", "+OK"],
+    ["GET k", "c"],
+  ],
+  ["redis"],
+);
 
-checkFacts("a key that is not there is equal to nothing", [
-  ["SET none y IFEQ w", NULL],
-  ["SET none y IFEQ w GET", NULL],
-  ["SET none y IFDEQ 2d06800538d394c2", NULL],
-  ["EXISTS none", ":0"],
-  ["SET none y IFNE w", "+OK"],
-  ["DEL none", ":1"],
-  // Nothing is compared, so the digest may be none.
-  ["SET none y IFDNE xyz GET", NULL],
-  ["GET none", "y"],
-], ["redis"]);
+checkFacts(
+  "a key that is not there is equal to nothing",
+  [
+    ["SET none y IFEQ w", NULL],
+    ["SET none y IFEQ w GET", NULL],
+    ["SET none y IFDEQ 2d06800538d394c2", NULL],
+    ["EXISTS none", ":0"],
+    ["SET none y IFNE w", "+OK"],
+    ["DEL none", ":1"],
+    // Nothing is compared, so the digest may be none.
+    ["SET none y IFDNE xyz GET", NULL],
+    ["GET none", "y"],
+  ],
+  ["redis"],
+);
 
 checkFacts("a comparison of SET takes the place of NX and XX, and any expiry", [
   ["SET k v", "+OK"],
@@ -75,61 +87,77 @@ checkFacts("a comparison of SET takes the place of NX and XX, and any expiry", [
   ["TTL k", ":-1"],
 ]);
 
-checkFacts("SET replaces nothing that it cannot compare", [
-  ["RPUSH list a", ":1"],
-  ["SET list b IFEQ a", NO_STRING],
-  ["SET list b IFNE a GET", NO_STRING],
-  ["SET list b IFDNE xyz", NO_STRING],
-  ["SET k v", "+OK"],
-  ["SET k w IFDEQ xyz", NO_DIGEST],
-  ["GET k", "v"],
-], ["redis"]);
+checkFacts(
+  "SET replaces nothing that it cannot compare",
+  [
+    ["RPUSH list a", ":1"],
+    ["SET list b IFEQ a", NO_STRING],
+    ["SET list b IFNE a GET", NO_STRING],
+    ["SET list b IFDNE xyz", NO_STRING],
+    ["SET k v", "+OK"],
+    ["SET k w IFDEQ xyz", NO_DIGEST],
+    ["GET k", "v"],
+  ],
+  ["redis"],
+);
 
 // Redis gives the value, and then the error as well.
-checkFacts("SET with GET gives one reply when it cannot compare", [
-  ["SET k v", "+OK"],
-  ["SET k w IFDNE 00000000000000000 GET", NO_DIGEST],
-  ["GET k", "v"],
-], []);
-
-checkFacts("DELEX deletes a key of any type, or a string on a condition", [
-  ["DELEX k", ":0"],
-  ["DELEX k XX 7", ":0"],
-  ["RPUSH k a", ":1"],
+checkFacts(
+  "SET with GET gives one reply when it cannot compare",
   [
-    "DELEX k IFEQ a",
-    "-ERR Key should be of string type if conditions are specified",
+    ["SET k v", "+OK"],
+    ["SET k w IFDNE 00000000000000000 GET", NO_DIGEST],
+    ["GET k", "v"],
   ],
-  ["DELEX k", ":1"],
-  ["SET k v", "+OK"],
-  ["DELEX k IFEQ w", ":0"],
-  ["DELEX k IFNE v", ":0"],
-  ["DELEX k IFEQ v", ":1"],
-  ["SET k v", "+OK"],
-  ["DELEX k ifne w", ":1"],
-  ["SET k 7", "+OK"],
-  ["DELEX k IFDNE 06eed105b82285fa", ":0"],
-  ["DELEX k IFDEQ 06eed105b82285fa", ":1"],
-  ["SET k 7", "+OK"],
-  ["DELEX k IFDNE 0123456789abcdef", ":1"],
-  ["DELEX k IFDNE x", ":0"],
-  ["DELEX k IFNE v", ":0"],
-  ["SET k 7", "+OK"],
-  ["DELEX k IFDEQ x", NO_DIGEST],
-  ["DELEX k IFEQ", "-ERR wrong number of arguments for 'delex' command"],
-  ["DELEX k IFEQ 7 x", "-ERR wrong number of arguments for 'delex' command"],
-  ["DELEX k XX 7", "-ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"],
-  ["EXISTS k", ":1"],
-], ["redis"]);
+  [],
+);
 
-checkFacts("DELIFEQ deletes a string that is equal", [
-  ["SET mykey abc123", "+OK"],
-  ["DELIFEQ mykey abc", ":0"],
-  ["DELIFEQ mykey abc123", ":1"],
-  ["DELIFEQ mykey abc123", ":0"],
-  ["RPUSH list a", ":1"],
-  ["DELIFEQ list a", NO_STRING],
-], ["valkey"]);
+checkFacts(
+  "DELEX deletes a key of any type, or a string on a condition",
+  [
+    ["DELEX k", ":0"],
+    ["DELEX k XX 7", ":0"],
+    ["RPUSH k a", ":1"],
+    [
+      "DELEX k IFEQ a",
+      "-ERR Key should be of string type if conditions are specified",
+    ],
+    ["DELEX k", ":1"],
+    ["SET k v", "+OK"],
+    ["DELEX k IFEQ w", ":0"],
+    ["DELEX k IFNE v", ":0"],
+    ["DELEX k IFEQ v", ":1"],
+    ["SET k v", "+OK"],
+    ["DELEX k ifne w", ":1"],
+    ["SET k 7", "+OK"],
+    ["DELEX k IFDNE 06eed105b82285fa", ":0"],
+    ["DELEX k IFDEQ 06eed105b82285fa", ":1"],
+    ["SET k 7", "+OK"],
+    ["DELEX k IFDNE 0123456789abcdef", ":1"],
+    ["DELEX k IFDNE x", ":0"],
+    ["DELEX k IFNE v", ":0"],
+    ["SET k 7", "+OK"],
+    ["DELEX k IFDEQ x", NO_DIGEST],
+    ["DELEX k IFEQ", "-ERR wrong number of arguments for 'delex' command"],
+    ["DELEX k IFEQ 7 x", "-ERR wrong number of arguments for 'delex' command"],
+    ["DELEX k XX 7", "-ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"],
+    ["EXISTS k", ":1"],
+  ],
+  ["redis"],
+);
+
+checkFacts(
+  "DELIFEQ deletes a string that is equal",
+  [
+    ["SET mykey abc123", "+OK"],
+    ["DELIFEQ mykey abc", ":0"],
+    ["DELIFEQ mykey abc123", ":1"],
+    ["DELIFEQ mykey abc123", ":0"],
+    ["RPUSH list a", ":1"],
+    ["DELIFEQ list a", NO_STRING],
+  ],
+  ["valkey"],
+);
 
 checkFacts("key rights follow from what the options do", [
   [

@@ -16,11 +16,10 @@ Deno.test("MSET that runs out of memory changes nothing", async () => {
   limitMemory(server, 4_500_000);
   const { reply, effects, events, dirty } = server.run(...args);
   assert.equal(reply, OOM);
-  assert.deepEqual({ effects, events, dirty }, {
-    effects: [],
-    events: [],
-    dirty: 0,
-  });
+  assert.deepEqual(
+    { effects, events, dirty },
+    { effects: [], events: [], dirty: 0 },
+  );
   assert.deepEqual(snapshot(server, KEYS), before);
   server.server.core.x.memoryLimitPages(65535);
   assert.equal(server.run(...args).reply, "+OK\r\n");

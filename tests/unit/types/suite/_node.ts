@@ -175,11 +175,10 @@ export class LocalNode extends Node {
     for (; stop === "grown"; taken += apply.taken) {
       stop = apply.run(ptr + taken, resp.length - taken);
     }
-    assert.deepEqual([stop, apply.failure, taken], [
-      "more",
-      undefined,
-      resp.length,
-    ]);
+    assert.deepEqual(
+      [stop, apply.failure, taken],
+      ["more", undefined, resp.length],
+    );
     apply.end();
     core.x.free(ptr);
   }
@@ -204,10 +203,10 @@ export class LocalNode extends Node {
       used.push(this.usedBytes());
     } while (used.length < 2 || used.at(-1)! > used.at(-2)!);
     const { core: { x }, json } = this.server;
-    assert.deepEqual([x.memoryCheck(), x.databasesCheck(), json.count], [
-      0,
-      0,
-      0,
-    ], what);
+    assert.deepEqual(
+      [x.memoryCheck(), x.databasesCheck(), json.count],
+      [0, 0, 0],
+      what,
+    );
   }
 }

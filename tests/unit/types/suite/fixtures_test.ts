@@ -49,10 +49,11 @@ for (const fixture of FIXTURES) {
     for (const sample of fixture.samples) {
       node.create(sample, "k");
       const state = node.keyState("k")!;
-      assert.deepEqual([state.type, node.run("OBJECT", "ENCODING", "k")], [
-        type.name,
-        sample.encoding,
-      ], sample.name);
+      assert.deepEqual(
+        [state.type, node.run("OBJECT", "ENCODING", "k")],
+        [type.name, sample.encoding],
+        sample.name,
+      );
       values.add(state.value);
       // Two encodings may have the same name.
       encodings.add(

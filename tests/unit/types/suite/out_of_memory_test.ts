@@ -85,13 +85,10 @@ testPair(
       node.run("PEXPIRE", "source", "90000");
       const payload = node.run("DUMP", "source") as string;
       for (
-        const command of [["COPY", "source", "copy", "REPLACE"], [
-          "RESTORE",
-          "copy",
-          "90000",
-          payload,
-          "REPLACE",
-        ]]
+        const command of [
+          ["COPY", "source", "copy", "REPLACE"],
+          ["RESTORE", "copy", "90000", payload, "REPLACE"],
+        ]
       ) {
         node.run("SET", "copy", "old");
         pair.exhaust(command);

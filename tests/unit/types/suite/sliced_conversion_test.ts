@@ -95,10 +95,9 @@ conversionTest(
     await server.call("FLUSHALL", "SYNC");
     while (x.tierWork(1));
     server.server.keyspace.freeAllRetired(0);
-    assert.deepEqual([x.pagedValues(), x.pagesCount(), x.tieredBytes()], [
-      0,
-      0,
-      0,
-    ]);
+    assert.deepEqual(
+      [x.pagedValues(), x.pagesCount(), x.tieredBytes()],
+      [0, 0, 0],
+    );
   },
 );

@@ -284,11 +284,10 @@ Deno.test("corrupt payloads are refused", async () => {
       );
     }
   });
-  checkBitFlips(node, payload(), [["TDIGEST.ADD", "k", ...times(80, String)], [
-    "TDIGEST.QUANTILE",
-    "k",
-    "0.5",
-  ]]);
+  checkBitFlips(node, payload(), [
+    ["TDIGEST.ADD", "k", ...times(80, String)],
+    ["TDIGEST.QUANTILE", "k", "0.5"],
+  ]);
 });
 
 Deno.test("many centroids are sorted, however their means are distributed", async () => {

@@ -8,45 +8,49 @@ import {
 } from "../../cluster/forwarding/node/_cluster.ts";
 import { checkFacts } from "../../commands/reply_facts.ts";
 
-checkFacts("TS.READ returns the oldest samples from a cursor on", [
-  ["TS.READ k -", "*0"],
-  ["TS.ADD k 100 1", ":100"],
-  ["TS.ADD k 200 2", ":200"],
-  ["TS.READ k -", "*2 *2 :100 +1 *2 :200 +2"],
-  ["TS.READ k 0 max_count 1 BLOCK 0 1", "*1 *2 :100 +1"],
-  ["TS.READ k 101", "*1 *2 :200 +2"],
-  ["TS.READ k +", "*1 *2 :200 +2"],
-  ["TS.READ k $", "*0"],
-  ["TS.READ k -1", "-TSDB: invalid timestamp"],
+checkFacts(
+  "TS.READ returns the oldest samples from a cursor on",
   [
-    "TS.READ k 0 BLOCK -1 1",
-    "-TSDB: BLOCK milliseconds must be a non-negative integer",
+    ["TS.READ k -", "*0"],
+    ["TS.ADD k 100 1", ":100"],
+    ["TS.ADD k 200 2", ":200"],
+    ["TS.READ k -", "*2 *2 :100 +1 *2 :200 +2"],
+    ["TS.READ k 0 max_count 1 BLOCK 0 1", "*1 *2 :100 +1"],
+    ["TS.READ k 101", "*1 *2 :200 +2"],
+    ["TS.READ k +", "*1 *2 :200 +2"],
+    ["TS.READ k $", "*0"],
+    ["TS.READ k -1", "-TSDB: invalid timestamp"],
+    [
+      "TS.READ k 0 BLOCK -1 1",
+      "-TSDB: BLOCK milliseconds must be a non-negative integer",
+    ],
+    [
+      "TS.READ k 0 BLOCK 1 0",
+      "-TSDB: BLOCK min_count must be a positive integer",
+    ],
+    ["TS.READ k 0 MAX_COUNT 0", "-TSDB: MAX_COUNT must be a positive integer"],
+    [
+      "TS.READ k 0 BLOCK 1 3 MAX_COUNT 2",
+      "-TSDB: BLOCK min_count must be <= MAX_COUNT",
+    ],
+    [
+      "TS.READ k 0 BLOCK 1",
+      "-ERR wrong number of arguments for 'ts.read' command",
+    ],
+    ["MULTI", "+OK"],
+    ["TS.READ k $ BLOCK 0 1", "+QUEUED"],
+    [
+      "EXEC",
+      "*1 -TSDB: blocking TS.READ (with BLOCK) is not allowed inside MULTI, EVAL, or a deny-blocking context",
+    ],
+    ["SET s 1", "+OK"],
+    [
+      "TS.READ s 0",
+      "-WRONGTYPE Operation against a key holding the wrong kind of value",
+    ],
   ],
-  [
-    "TS.READ k 0 BLOCK 1 0",
-    "-TSDB: BLOCK min_count must be a positive integer",
-  ],
-  ["TS.READ k 0 MAX_COUNT 0", "-TSDB: MAX_COUNT must be a positive integer"],
-  [
-    "TS.READ k 0 BLOCK 1 3 MAX_COUNT 2",
-    "-TSDB: BLOCK min_count must be <= MAX_COUNT",
-  ],
-  [
-    "TS.READ k 0 BLOCK 1",
-    "-ERR wrong number of arguments for 'ts.read' command",
-  ],
-  ["MULTI", "+OK"],
-  ["TS.READ k $ BLOCK 0 1", "+QUEUED"],
-  [
-    "EXEC",
-    "*1 -TSDB: blocking TS.READ (with BLOCK) is not allowed inside MULTI, EVAL, or a deny-blocking context",
-  ],
-  ["SET s 1", "+OK"],
-  [
-    "TS.READ s 0",
-    "-WRONGTYPE Operation against a key holding the wrong kind of value",
-  ],
-], []);
+  [],
+);
 
 for (const [shard, place] of ["its own node", "another shard"].entries()) {
   Deno.test(`a client waits for samples, a timeout or a deletion on ${place}`, () =>

@@ -7,10 +7,12 @@ import { FOOTER_BYTES, restore } from "../_bf_module.ts";
 import { LocalNode } from "../suite/_node.ts";
 import { chunkOfOne, moduleValue, type Part } from "./_payloads.ts";
 
-const SAMPLES = [["100", "1.5"], ["110", "1.5"], ["120", "2.5"], [
-  "5000",
-  "-7",
-]];
+const SAMPLES = [
+  ["100", "1.5"],
+  ["110", "1.5"],
+  ["120", "2.5"],
+  ["5000", "-7"],
+];
 
 const padded = (hex: string): string =>
   Buffer.from(hex, "hex").toString("latin1").padEnd(48, "\0");
@@ -144,18 +146,30 @@ Deno.test("a rule continues its open bucket, in every encoding version", async (
 Deno.test("a payload whose fields contradict each other is refused, and leaks nothing", async () => {
   const node = await LocalNode.start();
   const changes: Fields[] = [
-    ...[{ count: 3n }, { count: 5n }, { count: 0xffffffffn }, { bits: 80n }, {
-      bits: 385n,
-    }],
-    ...[{ size: 4096n }, { lastTime: 5001n }, { lastDelta: 1n }, {
-      lastValue: 0n,
-    }],
-    ...[{ window: [1n, 51n] }, { firstTime: 1n << 63n }, {
-      retention: 1n << 63n,
-    }],
-    ...[{ policy: 7n }, { chunkSize: 0n }, { ignore: [0n, NaN] }, {
-      chunkCount: 0xffffffffn,
-    }],
+    ...[
+      { count: 3n },
+      { count: 5n },
+      { count: 0xffffffffn },
+      { bits: 80n },
+      { bits: 385n },
+    ],
+    ...[
+      { size: 4096n },
+      { lastTime: 5001n },
+      { lastDelta: 1n },
+      { lastValue: 0n },
+    ],
+    ...[
+      { window: [1n, 51n] },
+      { firstTime: 1n << 63n },
+      { retention: 1n << 63n },
+    ],
+    ...[
+      { policy: 7n },
+      { chunkSize: 0n },
+      { ignore: [0n, NaN] },
+      { chunkCount: 0xffffffffn },
+    ],
     ...[{ labels: [0xffffffffn, "a"] }, { rules: 1025n }, { source: 2n }],
     { rules: [1n, "d", 0n, 0n, 3n, 0n, 1n, 0] },
     { rules: [1n, "d", 1n, 0n, 16n, 0n, 1n, 0] },

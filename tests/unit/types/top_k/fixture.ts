@@ -51,14 +51,17 @@ export const fixture: Fixture = {
   large: (
     key,
     { bytes },
-  ) => [[
-    "TOPK.RESERVE",
-    key,
-    "50",
-    `${Math.min(bytes / 32, 2 ** 23 - 1024)}`,
-    "4",
-    "0.9",
-  ], ["TOPK.ADD", key, ...times(5000, String)]],
+  ) => [
+    [
+      "TOPK.RESERVE",
+      key,
+      "50",
+      `${Math.min(bytes / 32, 2 ** 23 - 1024)}`,
+      "4",
+      "0.9",
+    ],
+    ["TOPK.ADD", key, ...times(5000, String)],
+  ],
   touches: (key) => ({
     write: `TOPK.ADD ${key} new`,
     read: `TOPK.COUNT ${key} 7`,

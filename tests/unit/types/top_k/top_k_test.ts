@@ -204,10 +204,10 @@ Deno.test("a payload of Redis loads, and the same sketch is dumped as the same b
   node.run("TOPK.RESERVE", "ours", "2", "2", "1", "1");
   node.run("TOPK.ADD", "ours", "a", "bb", "a");
   const expected = payload().replace(/..342c6c747f/g, "0".repeat(12));
-  assert.deepEqual([dumpHex(node, "k"), dumpHex(node, "ours")], [
-    expected,
-    expected,
-  ]);
+  assert.deepEqual(
+    [dumpHex(node, "k"), dumpHex(node, "ours")],
+    [expected, expected],
+  );
 });
 
 Deno.test("corrupt payloads are refused", async () => {

@@ -17,22 +17,25 @@ async function effectsOf(
 
 Deno.test("sorted set commands that change nothing propagate nothing", async () => {
   assert.deepEqual(
-    await effectsOf([
-      "ZADD z 1 a",
-      "ZADD z NX 2 a",
-      "ZADD z XX 2 b",
-      "ZADD z GT 0 a",
-      "ZINCRBY z 0 a",
-      "ZREM z nosuch",
-      "ZREMRANGEBYSCORE z 5 9",
-      "ZPOPMIN z 0",
-      "ZPOPMAX nosuch",
-      "ZUNIONSTORE nosuch 1 nosuch",
-      "ZRANGESTORE nosuch z 5 9",
-      "ZMPOP 1 nosuch MIN",
-      "BZPOPMIN nosuch x",
-      "GEOSEARCHSTORE nosuch nosuch FROMLONLAT 1 1 BYRADIUS 1 m",
-    ], ["ZADD z 1 a"]),
+    await effectsOf(
+      [
+        "ZADD z 1 a",
+        "ZADD z NX 2 a",
+        "ZADD z XX 2 b",
+        "ZADD z GT 0 a",
+        "ZINCRBY z 0 a",
+        "ZREM z nosuch",
+        "ZREMRANGEBYSCORE z 5 9",
+        "ZPOPMIN z 0",
+        "ZPOPMAX nosuch",
+        "ZUNIONSTORE nosuch 1 nosuch",
+        "ZRANGESTORE nosuch z 5 9",
+        "ZMPOP 1 nosuch MIN",
+        "BZPOPMIN nosuch x",
+        "GEOSEARCHSTORE nosuch nosuch FROMLONLAT 1 1 BYRADIUS 1 m",
+      ],
+      ["ZADD z 1 a"],
+    ),
     [],
   );
 });
@@ -226,12 +229,15 @@ Deno.test("ZREMRANGEBYLEX propagates ranks if the scores differ", async () => {
 
 Deno.test("ZRANGESTORE BYLEX propagates ranks if the scores differ", async () => {
   assert.deepEqual(
-    await effectsOf([
-      "ZRANGESTORE to same [b [c BYLEX",
-      "ZRANGESTORE to mixed [d [b BYLEX REV LIMIT 0 2",
-      "ZRANGESTORE to mixed [x [y BYLEX",
-      "ZRANGESTORE to mixed [x [y BYLEX",
-    ], ["ZADD same 0 a 0 b 0 c 0 d", "ZADD mixed 1 a 2 b 3 c 4 d"]),
+    await effectsOf(
+      [
+        "ZRANGESTORE to same [b [c BYLEX",
+        "ZRANGESTORE to mixed [d [b BYLEX REV LIMIT 0 2",
+        "ZRANGESTORE to mixed [x [y BYLEX",
+        "ZRANGESTORE to mixed [x [y BYLEX",
+      ],
+      ["ZADD same 0 a 0 b 0 c 0 d", "ZADD mixed 1 a 2 b 3 c 4 d"],
+    ),
     [
       "0 ZRANGESTORE to same [b [c BYLEX",
       "0 ZRANGESTORE to mixed 2 3",

@@ -46,29 +46,33 @@ Deno.test("ZRANK and ZREVRANK reply the score, too, with WITHSCORE (Redis 7.2)",
   assert.equal(await redis.send("ZRANK z x WITHSCORE"), "_\r\n");
 });
 
-checkFacts("AGGREGATE COUNT adds up weights, whatever the scores", [
-  ["ZADD a 1 x 2 y 3 z", ":3"],
-  ["ZADD b 10 y 20 z 30 w", ":3"],
-  ["SADD s x y q", ":3"],
-  ["ZUNION 2 a b AGGREGATE COUNT WITHSCORES", "*8 w 1 x 1 y 2 z 2"],
-  ["ZINTER 2 a b AGGREGATE COUNT WITHSCORES", "*4 y 2 z 2"],
-  ["ZINTER 2 a a AGGREGATE COUNT WITHSCORES", "*6 x 2 y 2 z 2"],
+checkFacts(
+  "AGGREGATE COUNT adds up weights, whatever the scores",
   [
-    "ZUNION 2 a b WEIGHTS 2 3 AGGREGATE COUNT WITHSCORES",
-    "*8 x 2 w 3 y 5 z 5",
+    ["ZADD a 1 x 2 y 3 z", ":3"],
+    ["ZADD b 10 y 20 z 30 w", ":3"],
+    ["SADD s x y q", ":3"],
+    ["ZUNION 2 a b AGGREGATE COUNT WITHSCORES", "*8 w 1 x 1 y 2 z 2"],
+    ["ZINTER 2 a b AGGREGATE COUNT WITHSCORES", "*4 y 2 z 2"],
+    ["ZINTER 2 a a AGGREGATE COUNT WITHSCORES", "*6 x 2 y 2 z 2"],
+    [
+      "ZUNION 2 a b WEIGHTS 2 3 AGGREGATE COUNT WITHSCORES",
+      "*8 x 2 w 3 y 5 z 5",
+    ],
+    [
+      "ZUNION 3 a b s WEIGHTS 2 -3 0.5 AGGREGATE COUNT WITHSCORES",
+      "*10 w -3 z -1 y -0.5 q 0.5 x 2.5",
+    ],
+    [
+      "ZUNION 2 a b WEIGHTS inf -inf AGGREGATE COUNT WITHSCORES",
+      "*8 w -inf y 0 z 0 x inf",
+    ],
+    ["ZINTERSTORE d 3 a b s WEIGHTS 1 2 4 AGGREGATE count", ":1"],
+    ["ZSCORE d y", "7"],
+    ["ZDIFF 2 a b AGGREGATE COUNT", "-ERR syntax error"],
   ],
-  [
-    "ZUNION 3 a b s WEIGHTS 2 -3 0.5 AGGREGATE COUNT WITHSCORES",
-    "*10 w -3 z -1 y -0.5 q 0.5 x 2.5",
-  ],
-  [
-    "ZUNION 2 a b WEIGHTS inf -inf AGGREGATE COUNT WITHSCORES",
-    "*8 w -inf y 0 z 0 x inf",
-  ],
-  ["ZINTERSTORE d 3 a b s WEIGHTS 1 2 4 AGGREGATE count", ":1"],
-  ["ZSCORE d y", "7"],
-  ["ZDIFF 2 a b AGGREGATE COUNT", "-ERR syntax error"],
-], ["redis"]);
+  ["redis"],
+);
 
 for (const [name, limit] of [["small", "128"], ["large", "0"]]) {
   Deno.test(`ZRANDMEMBER of a ${name} set draws as many as are asked for, none twice unless allowed`, async () => {
@@ -135,15 +139,19 @@ Deno.test("a sorted set is renamed, copied and measured as a whole", async () =>
   assert.ok(usage > 300 * 24 && usage < 300 * 100, `${usage} bytes`);
 });
 
-checkFacts("ZSCAN gives members without their scores, as in Valkey", [
-  ["ZADD z 1 a 2 b", ":2"],
-  ["ZSCAN z 0 NOSCORES", "*2 0 *2 a b"],
-  ["ZSCAN z 0 COUNT 1 noscores MATCH a", "*2 0 *1 a"],
-  ["ZSCAN z 0 NOVALUES", "-ERR NOVALUES option can only be used in HSCAN"],
-  ["SADD s x", ":1"],
-  ["SSCAN s 0 NOSCORES", "-ERR NOSCORES option can only be used in ZSCAN"],
-  ["CONFIG SET zset-max-listpack-entries 0", "+OK"],
-  ["ZADD large 1 a", ":1"],
-  ["ZSCAN large 0 NOSCORES", "*2 0 *1 a"],
-  ["ZSCAN large 0", "*2 0 *2 a 1"],
-], ["valkey"]);
+checkFacts(
+  "ZSCAN gives members without their scores, as in Valkey",
+  [
+    ["ZADD z 1 a 2 b", ":2"],
+    ["ZSCAN z 0 NOSCORES", "*2 0 *2 a b"],
+    ["ZSCAN z 0 COUNT 1 noscores MATCH a", "*2 0 *1 a"],
+    ["ZSCAN z 0 NOVALUES", "-ERR NOVALUES option can only be used in HSCAN"],
+    ["SADD s x", ":1"],
+    ["SSCAN s 0 NOSCORES", "-ERR NOSCORES option can only be used in ZSCAN"],
+    ["CONFIG SET zset-max-listpack-entries 0", "+OK"],
+    ["ZADD large 1 a", ":1"],
+    ["ZSCAN large 0 NOSCORES", "*2 0 *1 a"],
+    ["ZSCAN large 0", "*2 0 *2 a 1"],
+  ],
+  ["valkey"],
+);

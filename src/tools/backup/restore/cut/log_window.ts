@@ -150,12 +150,14 @@ export class LogWindow {
       const change = slots[this.#slotsIndex++];
       const { offset } = change;
       if (offset < this.point.snapshot.offset) this.slots = change;
-      else {added.push({
+      else {
+        added.push({
           start: offset,
           end: offset,
           entries: [],
           slots: change,
-        });}
+        });
+      }
     }
     // The sort is stable, so a change of slots follows the batch that ends at its offset.
     for (const event of added.sort((a, b) => a.end - b.end)) {

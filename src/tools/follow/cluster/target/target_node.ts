@@ -146,10 +146,11 @@ export class TargetNode {
     this.#heardBytes = 0;
     this.#heardMs = this.#context.clock.monotonicMs();
     const channels = EVENTS.map((name) => `__keyevent@*__:${name}`);
-    pipeline.call([["HELLO", "3"], ["SUBSCRIBE", ORDERS], [
-      "PSUBSCRIBE",
-      ...channels,
-    ]]);
+    pipeline.call([
+      ["HELLO", "3"],
+      ["SUBSCRIBE", ORDERS],
+      ["PSUBSCRIBE", ...channels],
+    ]);
     this.#pipeline = pipeline;
     this.#context.onChange();
   }

@@ -41,22 +41,26 @@ function makeNode(
     config.assign(name as Parameters<Config["assign"]>[0], [value]);
   }
   const note = (line: string) => void lines.push(line);
-  const port = new ClusterPort({
-    config,
-    log: collectingLog(note),
-    files,
-    network,
-    clock: new SystemClock(),
-    random: new SystemRandom(),
-  }, {
-    self: { node: NODES[index], run: NODES[index] },
-    secret: () => toBytes("a secret of many bytes"),
-    addressOf: (node) => ({
-      host: "localhost",
-      port: ports[NODES.indexOf(node)],
-    }),
-    timeoutMs: () => 2000,
-  }, { add: (stream) => stream.close(), review: () => {} });
+  const port = new ClusterPort(
+    {
+      config,
+      log: collectingLog(note),
+      files,
+      network,
+      clock: new SystemClock(),
+      random: new SystemRandom(),
+    },
+    {
+      self: { node: NODES[index], run: NODES[index] },
+      secret: () => toBytes("a secret of many bytes"),
+      addressOf: (node) => ({
+        host: "localhost",
+        port: ports[NODES.indexOf(node)],
+      }),
+      timeoutMs: () => 2000,
+    },
+    { add: (stream) => stream.close(), review: () => {} },
+  );
   return { port, config };
 }
 

@@ -88,9 +88,11 @@ Deno.test("a wait ends in time, however often its keys have moved", async () => 
     const ends: Promise<number>[] = [];
     for (const server of cluster.servers) {
       for (
-        const command of [["BLPOP", key, 3], ["BLMPOP", 3, 1, key, "LEFT"], [
-          ...["XREAD", "BLOCK", 3000, "STREAMS", key, "$"],
-        ]]
+        const command of [
+          ["BLPOP", key, 3],
+          ["BLMPOP", 3, 1, key, "LEFT"],
+          [...["XREAD", "BLOCK", 3000, "STREAMS", key, "$"]],
+        ]
       ) {
         const client = await server.connect();
         client.post(...command);

@@ -276,17 +276,17 @@ Deno.test("a client waits for keys elsewhere until it is served, out of time, to
     await world.run(100);
     assert.equal(await one.info("blocked_clients"), "1");
     await other.call("RPUSH", b, "x");
-    assert.deepEqual([await client.reply(), await client.reply()], [
-      [b, "x"],
-      "PONG",
-    ]);
+    assert.deepEqual(
+      [await client.reply(), await client.reply()],
+      [[b, "x"], "PONG"],
+    );
     assert.equal(await client.call("BLPOP", a, 0.05), null);
     const id = await client.call("CLIENT", "ID") as number;
     for (
-      const [how, expected] of [["TIMEOUT", null], [
-        "ERROR",
-        /^UNBLOCKED/,
-      ]] as const
+      const [how, expected] of [
+        ["TIMEOUT", null],
+        ["ERROR", /^UNBLOCKED/],
+      ] as const
     ) {
       client.post("BLPOP", a, 0);
       await world.run(100);

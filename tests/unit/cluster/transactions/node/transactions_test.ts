@@ -48,10 +48,13 @@ spanning(
       ...["MULTI", `SET ${a} 1`, "ECHO x", "SELECT 2", `INCR ${b}`, "DBSIZE"],
       ...["CONFIG GET maxmemory", "EXEC", `MGET ${a} ${b}`],
     );
-    assert.deepEqual(replies.slice(-2), [["OK", "x", "OK", 1, 1, [
-      "maxmemory",
-      "0",
-    ]], [null, "1"]]);
+    assert.deepEqual(replies.slice(-2), [
+      ["OK", "x", "OK", 1, 1, [
+        "maxmemory",
+        "0",
+      ]],
+      [null, "1"],
+    ]);
   },
 );
 

@@ -80,10 +80,11 @@ serverTest(
         `ts.mrange ${RANGE} AGGREGATION first 5000 WITHLABELS FILTER kind=cpu GROUPBY kind REDUCE ${name}`,
       );
       assert.equal(key, "kind=cpu");
-      assert.deepEqual(labels, [["kind", "cpu"], ["__reducer__", name], [
-        "__source__",
-        "a,b,c",
-      ]]);
+      assert.deepEqual(labels, [
+        ["kind", "cpu"],
+        ["__reducer__", name],
+        ["__source__", "a,b,c"],
+      ]);
       assertNear(reduced, expected, name);
     }
   },

@@ -30,10 +30,13 @@ serverTest(
 
 serverTest("labels of any length and bytes are told apart", async (node) => {
   const long = "v".repeat(100_000);
-  const labels = [["ab", "c"], ["a", "bc"], ["1:a", "*"], ["a", `${long}1`], [
-    "a",
-    `${long}2`,
-  ]];
+  const labels = [
+    ["ab", "c"],
+    ["a", "bc"],
+    ["1:a", "*"],
+    ["a", `${long}1`],
+    ["a", `${long}2`],
+  ];
   for (const [n, label] of labels.entries()) {
     await run(node, `TS.CREATE ${n} LABELS`, ...label);
   }

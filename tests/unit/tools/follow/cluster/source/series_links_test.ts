@@ -38,10 +38,10 @@ for (const last of ["5", "nan"]) {
     runAll(target, "TS.ADD all 53 1");
     const linksOf = (key: string) =>
       seriesLinksOf(toBytes(new DirectClient(source).run("TS.INFO", key)));
-    assert.deepEqual([linksOf("raw").source, linksOf("sum").source], [
-      undefined,
-      "raw",
-    ]);
+    assert.deepEqual(
+      [linksOf("raw").source, linksOf("sum").source],
+      [undefined, "raw"],
+    );
     for (const command of linkingCommands("raw", linksOf("raw"))) {
       target.run(...command);
     }
