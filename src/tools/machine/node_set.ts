@@ -30,12 +30,16 @@ export class NodeSet {
   readonly #leaving = new Set<NodeProcess>();
   /** By running node: the settings that have changed since it started, and that it lacks. */
   readonly #pending = new Map<number, ReadonlyMap<string, string>>();
+  /** Their `cluster-store`, if the cluster runs its own etcd. It may lag behind the plan's. */
+  #store: string | false;
   #isEnding = false;
 
   constructor(host: Host, folder: MachineFolder, events: NodeEvents) {
     this.#host = host;
     this.#folder = folder;
     this.#events = events;
+    const { hasEtcd, plan } = folder.facts;
+    this.#store = hasEtcd && storeOf(folder, plan);
   }
 
   get #all(): NodeProcess[] {
@@ -55,11 +59,12 @@ export class NodeSet {
   adopt(plan: Plan): void {
     const folder = this.#folder;
     const { hasEtcd, plan: copy } = folder.facts;
-    if (plan.version <= copy.version) return;
-    const store = hasEtcd && storeOf(folder, plan);
-    if (store && store !== storeOf(folder, copy)) {
+    const isNewer = plan.version > copy.version;
+    const store = hasEtcd && storeOf(folder, isNewer ? plan : copy);
+    if (store && store !== this.#store) {
       this.configure([["cluster-store", store]]);
     }
+    if (!isNewer) return;
     // A running node refuses another etcd than the one that it knows.
     if (plan.etcdGeneration !== copy.etcdGeneration) {
       for (const process of this.#processes.values()) process.restart();
@@ -127,6 +132,7 @@ export class NodeSet {
   configure(directives: readonly Directive[]): void {
     this.#folder.nodeFiles.configure(this.#folder.numbers, directives);
     const values = directives.map(([name, value]) => [name, value] as const);
+    this.#store = new Map(values).get("cluster-store") ?? this.#store;
     for (const number of this.#processes.keys()) {
       const earlier = this.#pending.get(number) ?? [];
       this.#pending.set(number, new Map([...earlier, ...values]));

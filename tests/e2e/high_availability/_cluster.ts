@@ -291,6 +291,16 @@ export class Cluster {
     const count = length >= 5 ? 5 : Math.min(3, length);
     assert.equal(text.split("\n").length, count, `etcd's members:\n${text}`);
     assert.deepEqual(voters.sort(), hostsOf(this.#etcdMachines).sort(), text);
+    for (const { address: host } of this.members) {
+      const command = ["CONFIG", "GET", "cluster-store"];
+      const store = `${await ask(
+        this.site,
+        { host, port: PORTS.direct },
+        command,
+      )}`;
+      const unknown = voters.filter((one) => !store.includes(`${one}:`));
+      assert.deepEqual(unknown, [], `${host} has ${store}`);
+    }
   }
 
   async #checkState() {

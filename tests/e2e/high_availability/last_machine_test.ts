@@ -49,6 +49,10 @@ siteTest(
     wiped.reconnect();
     for (const machine of others) machine.serve();
     await site.settled(first);
+    // Each node knows all three members, or it could not follow the next take-over.
+    for (const machine of first) {
+      await machine.until(`${CLI} CONFIG GET cluster-store`, /(:22379.*){3}/);
+    }
 
     // A lost disk, and a supervisor that leaves its processes behind.
     await wiped.lose();
