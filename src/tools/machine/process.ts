@@ -12,6 +12,8 @@ const PAUSE_MS_MIN = 100;
 const PAUSE_MS_MAX = 30_000;
 /** A process that ran for so long begins anew with the shortest pause. */
 const STEADY_MS = 60_000;
+/** A node that cannot save its data goes on. It is asked again after so long. */
+const SHUTDOWN_RETRY_MS = 30_000;
 /** The end of a log, in which the last warning stands. */
 const LOG_BYTES = 4096;
 
@@ -122,6 +124,28 @@ export class NodeProcess extends Process {
       directory,
       hasOutput: true,
     });
+  }
+
+  override restart(): void {
+    super.restart();
+    void this.#insist();
+  }
+
+  override end(): void {
+    super.end();
+    void this.#insist();
+  }
+
+  async #insist(): Promise<void> {
+    const { program, host: { log, sleep } } = this;
+    while (program !== undefined) {
+      await Promise.race([program.end, sleep(SHUTDOWN_RETRY_MS)]);
+      if (this.program !== program) return;
+      log(
+        `Still waiting: ${this.node.name} has not stopped. Its log says why.`,
+      );
+      program.signal("SIGTERM");
+    }
   }
 
   protected override mayRecur({ code }: ProgramEnd): boolean {

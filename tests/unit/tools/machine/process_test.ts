@@ -120,3 +120,17 @@ Deno.test("a node that is restarted on purpose starts again at once, without a c
   assert.equal(programs.started.length, 2);
   assert.deepEqual(lines, []);
 });
+
+Deno.test("a node whose shutdown has failed is asked again", async () => {
+  const programs = new FakePrograms((program) => {
+    program.signal = (name) => {
+      if (program.signals.push(name) === 3) program.finish({});
+    };
+  });
+  const { supervisor, lines } = makeSupervisor(programs);
+  const running = supervisor.run(() => true);
+  supervisor.end();
+  await running;
+  assert.deepEqual(programs.started[0].signals, Array(3).fill("SIGTERM"));
+  assert.match(lines[0], /node1 has not stopped/);
+});
