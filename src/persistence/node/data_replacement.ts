@@ -98,7 +98,7 @@ export class DataReplacement {
 
   /** Never rejects for what the source gives, or does not. */
   async run(): Promise<ReplaceResult> {
-    while (this.#isScriptBusy) {
+    while (this.#isScriptBusy || this.#server.lifecycle.isStopping) {
       await this.#nextRound();
       if (this.#options.signal.aborted) return { kind: "aborted" };
     }
@@ -151,7 +151,7 @@ export class DataReplacement {
       const { position, rest } = load;
       // The swap cannot be undone.
       if (this.#isAside) this.#storage.catalog.loadCode(load.catalog);
-      while (!this.#server.isSettled) await this.#settle();
+      while (!this.#mayDiscard) await this.#giveWay();
       this.#checkAborted();
       if (this.#options.oldData !== "replace") this.#options.onReplace?.();
       if (this.#isAside) this.#swap(load);
@@ -175,7 +175,7 @@ export class DataReplacement {
       this.#giveUpSnapshots();
       await engine!.maintenance.checkpoint();
     }
-    while (!this.#server.isSettled) await this.#settle();
+    while (!this.#mayDiscard) await this.#giveWay();
     this.#checkAborted();
     this.#hasBegun = true;
     this.#giveUpSnapshots();
@@ -324,6 +324,11 @@ export class DataReplacement {
   /** A script that goes on can only be ended while clients are not answered `-LOADING`. */
   get #isScriptBusy(): boolean {
     return this.#server.state.isScriptBusy || this.#loading.isBusy;
+  }
+
+  /** The final snapshot of a shutdown needs the old data. If it were aborted, the server would go on. */
+  get #mayDiscard(): boolean {
+    return this.#server.isSettled && !this.#server.lifecycle.isStopping;
   }
 
   /** A script that is half done may be taken back, and must not take our keys along. */
