@@ -13,6 +13,9 @@ import type { LsmEngine } from "./lsm_engine.ts";
 import type { RdbLoading } from "./rdb_loading.ts";
 import type { StorageState } from "./storage_state.ts";
 
+/** A shutdown may take seconds. */
+const STOPPING_POLL_MS = 20;
+
 /** Bytes from a socket. */
 export interface ReplicaSource extends RdbSource {
   /** Resolves when `read` has something to give, or the end. */
@@ -314,7 +317,11 @@ export class DataReplacement {
 
   #nextRound(): Promise<void> {
     this.#options.onProgress();
-    return new Promise((resolve) => this.#server.afterWaitingEvents(resolve));
+    const { afterWaitingEvents, lifecycle, setTimer } = this.#server;
+    return new Promise((resolve) => {
+      if (lifecycle.isStopping) setTimer(resolve, STOPPING_POLL_MS);
+      else afterWaitingEvents(resolve);
+    });
   }
 
   #checkAborted(): void {
