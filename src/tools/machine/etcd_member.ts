@@ -157,16 +157,18 @@ export class EtcdMember {
   }
 
   /**
-   * Makes this member the only one, and resolves to true unless other machines have returned.
+   * Founds an empty etcd, which the nodes fill again, and resolves to true unless other machines
+   * have returned. The old data cannot be kept (docs/internals/decisions/0098-supervisor.md).
    * @param outageMs the time without etcd after which a node no longer trusts what etcd has
    */
   async takeOver(
+    generation: number,
     outageMs: number,
     hasRival: () => Promise<boolean>,
   ): Promise<boolean> {
     const { log, sleep } = this.#host;
-    const { facts, hasEtcdData } = this.#folder;
-    log(`Stopping etcd for ${outageMs / 1000} s, to start it alone.`);
+    const { facts } = this.#folder;
+    log(`Stopping etcd for ${outageMs / 1000} s, to start a new one.`);
     await this.#stop();
     await sleep(outageMs);
     using admin = new EtcdAdmin(this.#host, this.#folder);
@@ -176,14 +178,20 @@ export class EtcdMember {
       hasRival(),
     ]);
     if (silent.length < others.length || isContested) return false;
-    const state = hasEtcdData ? "alone" : "new";
-    await this.#start({ members: [facts.own], state });
+    await this.discard();
+    await this.#start({ members: [facts.own], state: "new", generation });
     while ((await admin.silent([facts.own])).length > 0) {
       if (this.#isClosed) throw new AdminError("the machine is stopping");
       await sleep(POLL_MS);
     }
-    this.#process?.noteAlone();
     return true;
+  }
+
+  /** Ends the member of an etcd that a take-over has replaced, and sets its data aside. */
+  async discard(): Promise<void> {
+    this.#isVoting = false;
+    await this.#stop();
+    this.#folder.setEtcdDataAside();
   }
 
   async #stop(): Promise<void> {

@@ -32,8 +32,9 @@ const SHUTDOWN_MS_MAX = 10_000;
 /** How a member begins. etcd ignores `members` and `state` once it has data. */
 export interface EtcdStart {
   readonly members: readonly MachineName[];
-  /** `alone`: it removes all other members from its data. */
-  readonly state: "new" | "existing" | "alone";
+  readonly state: "new" | "existing";
+  /** It gives a new etcd another identity than an earlier one at the same addresses. */
+  readonly generation?: number;
 }
 
 /** Its output cannot be read, but a release that does not know a flag refuses it. */
@@ -75,7 +76,7 @@ export async function requireEtcd(
 export class EtcdProcess extends Process {
   readonly #folder: MachineFolder;
   readonly #own: MachineName;
-  #start: EtcdStart;
+  readonly #start: EtcdStart;
   #hosts: readonly string[] = [];
   #hasNewNames = false;
 
@@ -110,11 +111,6 @@ export class EtcdProcess extends Process {
     this.#hasNewNames = (await tryFlag(programs, etcdPath, flag)).code === 0;
   }
 
-  /** A restart must not remove the members that join from now on. */
-  noteAlone(): void {
-    this.#start = { members: [this.#own], state: "existing" };
-  }
-
   protected override start(): RunningProgram {
     const { programs, etcdPath } = this.host;
     const variables = Object.entries(this.#settings())
@@ -142,7 +138,7 @@ export class EtcdProcess extends Process {
   /** Unlike flags, variables that a release of etcd does not know are harmless. */
   #settings(): Record<string, string> {
     const own = this.#own;
-    const { members, state } = this.#start;
+    const { members, state, generation } = this.#start;
     const { cacert, cert, key } = this.#folder.tlsPaths;
     const urls = (kind: "etcd" | "etcdPeers"): string =>
       [...new Set(this.#hosts)].map((host) => etcdUrl(own, kind, host)).join();
@@ -160,8 +156,9 @@ export class EtcdProcess extends Process {
       INITIAL_CLUSTER: members
         .map((one) => `${one}=${etcdUrl(one, "etcdPeers")}`)
         .join(),
-      INITIAL_CLUSTER_STATE: state === "new" ? "new" : "existing",
-      FORCE_NEW_CLUSTER: `${state === "alone"}`,
+      INITIAL_CLUSTER_STATE: state,
+      ...generation !== undefined && { INITIAL_CLUSTER_TOKEN: `${generation}` },
+      FORCE_NEW_CLUSTER: "false",
       CERT_FILE: cert,
       KEY_FILE: key,
       TRUSTED_CA_FILE: cacert,

@@ -147,6 +147,15 @@ export class MachineFolder {
     removeTree(this.#files, `${this.etcdPath}/member`);
   }
 
+  /** They take the place of any that were set aside before. */
+  setEtcdDataAside(): void {
+    if (!this.hasEtcdData) return this.removeEtcdData();
+    const aside = `${this.etcdPath}-former`;
+    removeTree(this.#files, aside);
+    makeDurablePath(this.#files, aside);
+    this.#files.rename(`${this.etcdPath}/member`, `${aside}/member`);
+  }
+
   /** Takes the folder for this process, until it ends; false if another has it. */
   lock(): boolean {
     const log = this.#files.open(this.#logPath, {

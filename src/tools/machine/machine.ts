@@ -201,9 +201,11 @@ export class Machine {
 
   /** Reads the plan, keeps a copy of it, and gives the nodes what follows from it. */
   async #fetchPlan(): Promise<Plan> {
-    const { host, folder, plans, nodes } = this.#parts;
+    const { host, folder, plans, nodes, etcd } = this.#parts;
     const plan = (await plans.read())!;
-    const { own } = folder.facts;
+    const { own, plan: copy } = folder.facts;
+    const isReplaced = plan.etcdGeneration !== copy.etcdGeneration;
+    if (isReplaced && plan.machines.includes(own)) await etcd?.discard();
     nodes.adopt(plan);
     if (!plan.nodes.includes(nodeName(own, 1))) this.#fail(folder.removedLine);
     for (const line of progressSince(this.#logged, plan)) {

@@ -68,7 +68,7 @@ export interface Plan {
   readonly leaving: readonly MachineName[];
   /** The machines that should be members of etcd. */
   readonly voters: readonly MachineName[];
-  /** It grows when a take-over has had to start with an empty etcd. */
+  /** It changes with each take-over, which starts a new etcd. */
   readonly etcdGeneration?: number;
   readonly replicas: number;
   /** The nodes that run. A machine's first node stays as long as the machine does. */

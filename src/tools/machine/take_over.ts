@@ -50,7 +50,7 @@ export function isAlive(answer: Report | ProbeFailure): boolean {
     answer.refusal !== undefined;
 }
 
-/** Says what may be lost, and has the machine's supervisor start etcd alone. */
+/** Says what may be lost, and has the machine's supervisor start a new etcd. */
 export async function requestTakeOver(
   parts: AdminParts,
   local: LocalCluster,
@@ -78,7 +78,9 @@ export async function requestTakeOver(
     folder.change(() => ({ lost }));
   }
   const { lost } = folder.facts;
-  parts.screen.line("Starting etcd alone, which takes about 15 s.");
+  parts.screen.line(
+    "Starting a new etcd, which takes 15 s or more. Then the nodes restart.",
+  );
   while (folder.facts.lost !== undefined) {
     await parts.sleep(POLL_MS);
     folder.requireRunning();
@@ -94,7 +96,7 @@ async function findLost(
   local: LocalCluster,
   plans: PlanStore,
 ): Promise<MachineName[]> {
-  const { facts: { own, plan }, hasEtcdData } = local.folder;
+  const { own, plan } = local.folder.facts;
   const others = without(union(plan.machines, plan.leaving), [own]);
   const [answers, hasMajority] = await Promise.all([
     askMachines(local, others),
@@ -115,10 +117,6 @@ async function findLost(
     );
   }
   const lost = others.filter((_, index) => !isAlive(answers[index]));
-  const [voter] = without(plan.voters, [own, ...lost]);
-  if (!hasEtcdData && voter !== undefined) {
-    throw new AdminError(`Run this on ${voter}, which is a member of etcd.`);
-  }
   if (lost.length > 0) return lost;
   throw new AdminError(
     "All machines answer, so none is lost. Their logs say why etcd does not work.",
@@ -166,13 +164,14 @@ async function hasRival(
   return (await askMachines(local, folder.facts.lost!)).some(isAlive);
 }
 
-/** The supervisor's part: starts etcd alone, and has the plan give up the lost machines. */
+/** The supervisor's part: starts a new etcd, and has the plan give up the lost machines. */
 export async function continueTakeOver(parts: MachineParts): Promise<void> {
   const { host, folder, plans, etcd, nodes } = parts;
   const { own, lost } = folder.facts;
   const timeoutMs = folder.nodes[0].settings.clusterFailoverTimeout;
-  const isEmpty = !folder.hasEtcdData;
+  const etcdGeneration = Math.floor(host.clock.nowMs());
   const isAlone = await etcd!.takeOver(
+    etcdGeneration,
     OUTAGE_MARGIN_MS + Math.max(OUTAGE_MS_MIN, OUTAGE_TIMEOUTS * timeoutMs),
     () => hasRival(host, parts),
   );
@@ -183,7 +182,6 @@ export async function continueTakeOver(parts: MachineParts): Promise<void> {
   }
   const plan = await plans.update((old) => {
     const version = old.version + VERSION_LEAP;
-    const etcdGeneration = isEmpty ? version : old.etcdGeneration;
     const left = withMachines(
       { ...old, version, etcdGeneration, voters: [own], leader: undefined },
       [own],

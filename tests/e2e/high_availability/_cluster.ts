@@ -40,6 +40,10 @@ export async function eventually(check, progress = () => 0) {
   }
 }
 
+function etcdctl(host) {
+  return `etcdctl --endpoints https://${host}:${PORTS.etcd} --cacert ${TLS}/authorities.crt --cert ${TLS}/own.crt --key ${TLS}/own.key`;
+}
+
 export class Cluster {
   members = [];
   /** The members that were there when the cluster last converged, and so have its users. */
@@ -284,13 +288,14 @@ export class Cluster {
   async #checkEtcd() {
     const [machine] = this.#etcdMachines;
     const { text } = await machine.run(
-      `etcdctl --endpoints https://${machine.address}:${PORTS.etcd} --cacert ${TLS}/authorities.crt --cert ${TLS}/own.crt --key ${TLS}/own.key member list`,
+      `${etcdctl(machine.address)} member list`,
     );
     const voters = text.match(/[\d.]+(?=:\d+, https:\S+, false$)/gm) ?? [];
     const { length } = this.members;
     const count = length >= 5 ? 5 : Math.min(3, length);
     assert.equal(text.split("\n").length, count, `etcd's members:\n${text}`);
     assert.deepEqual(voters.sort(), hostsOf(this.#etcdMachines).sort(), text);
+    await this.#checkSameHistory(machine, voters);
     for (const { address: host } of this.members) {
       const command = ["CONFIG", "GET", "cluster-store"];
       const store = `${await ask(
@@ -301,6 +306,21 @@ export class Cluster {
       const unknown = voters.filter((one) => !store.includes(`${one}:`));
       assert.deepEqual(unknown, [], `${host} has ${store}`);
     }
+  }
+
+  /** Members that have diverged do not say so. */
+  async #checkSameHistory(machine, voters) {
+    const revisions = [];
+    for (const host of voters) {
+      const { text } = await machine.run(
+        `${etcdctl(host)} get aikv-machines/plan -w fields`,
+      );
+      revisions.push(/"ModRevision" : (\d+)/.exec(text)?.[1]);
+    }
+    assert(
+      revisions[0] && new Set(revisions).size === 1,
+      `the plan has the revisions ${revisions}`,
+    );
   }
 
   async #checkState() {

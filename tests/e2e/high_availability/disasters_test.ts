@@ -47,3 +47,13 @@ disasterTest(
     await cluster.takeOver(last);
   },
 );
+
+disasterTest(
+  "a take-over on a machine without a vote replaces the etcd member that is left",
+  1,
+  async (cluster) => {
+    const [, ...lost] = cluster.site.first;
+    await Promise.all(lost.map((machine) => machine.lose()));
+    await cluster.takeOver(cluster.site.spares[0]);
+  },
+);
