@@ -73,3 +73,30 @@ Deno.test("a connection that came too late serves the next request", async () =>
   await Array.fromAsync(body);
   assert.equal(connects.length, 1);
 });
+
+Deno.test("equal reads share one request, which begins after them", async () => {
+  const releases = [];
+  const post = async () => {
+    const { promise, resolve } = Promise.withResolvers();
+    const number = releases.push(resolve);
+    await promise;
+    return { status: 200, body: Response.json({ number }).body };
+  };
+  const client = new EtcdClient(
+    { post, close() {} },
+    { endpoints: ["http://one"], answerMsMax: 60_000 },
+  );
+  const read = () => client.ask("/v3/kv/range", { key: "AA==" });
+  const first = read();
+  await sleep(0);
+  const later = Array.from({ length: 20 }, read);
+  await sleep(0);
+  assert.equal(releases.length, 1);
+  releases[0]();
+  assert.deepEqual(await first, { number: 1 });
+  await sleep(0);
+  releases[1]();
+  assert.deepEqual(await Promise.all(later), Array(20).fill({ number: 2 }));
+  assert.equal(releases.length, 2);
+  client.close();
+});

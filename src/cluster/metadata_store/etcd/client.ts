@@ -12,8 +12,10 @@ import {
 import { ConnectError } from "../../../base/connect_error.ts";
 import type { HttpClient, HttpResponse } from "../../../base/interfaces.ts";
 import { ETCD_ANSWER_BYTES_MAX } from "../../../base/limits.ts";
+import { within } from "../../../base/sleep.ts";
 import { AnswerTooLongError, errorOf, EtcdError } from "./error.ts";
 import { firstAnswer } from "./first_answer.ts";
+import { SharedReads } from "./shared_reads.ts";
 
 /** A message of etcd's. Its gateway leaves out what is zero, and writes long numbers as strings. */
 export type EtcdMessage = Readonly<Record<string, unknown>>;
@@ -42,6 +44,7 @@ interface Member {
   isVerified: boolean;
 }
 
+const RANGE = "/v3/kv/range";
 const ANSWER_MS_MAX = 3000;
 /**
  * Time without a message after which a stream is opened anew: the way to a member
@@ -67,6 +70,7 @@ export class EtcdClient {
   /** Aborted when requests go to another member or HTTP client, so that streams do, too. */
   #stay = new AbortController();
   readonly #end = new AbortController();
+  readonly #reads = new SharedReads<EtcdMessage>();
   #token: string | undefined = undefined;
 
   constructor(http: HttpClient, settings: EtcdSettings) {
@@ -147,7 +151,11 @@ export class EtcdClient {
         const endpoint = order[count];
         const member = members.get(endpoint)!;
         member.misses++;
-        const answer = await this.#askMember({ endpoint, path, message });
+        const request = { endpoint, path, message };
+        const answer =
+          await (path === RANGE
+            ? this.#read(request)
+            : this.#askMember(request));
         member.misses = 0;
         return { endpoint, answer };
       },
@@ -275,6 +283,17 @@ export class EtcdClient {
         ? new EtcdError("unreached", error.message)
         : error;
     }
+  }
+
+  /** A node repeats a read several times a second, and each would take a connection. */
+  async #read(request: Request): Promise<EtcdMessage> {
+    const shared = this.#reads.read(
+      JSON.stringify(request),
+      () => this.#askMember(request),
+    );
+    const answer = await within(shared, this.#answerMsMax, undefined);
+    if (answer !== undefined) return answer;
+    throw new EtcdError("unanswered", `no response from ${request.endpoint}`);
   }
 
   async #askMember(request: Request): Promise<EtcdMessage> {
