@@ -9,6 +9,7 @@
  * node1/redis.conf   the configuration of a node, beside its data and its log
  * store/             with start, where the nodes agree
  * etcd/              with serve, the data of its etcd member
+ * etcd-former/       those of the member that a take-over has replaced
  * tls/               with serve, the certificates of the nodes and etcd, made anew at each start
  * ```
  */
