@@ -21,6 +21,10 @@ import { installSecrets, rotatedSecrets } from "./secrets.ts";
 import { applySetup, planServe, planStart, withNodes } from "./setup.ts";
 
 const POLL_MS = 100;
+/** The failures of a node whose files or ports another process has. */
+const TAKEN = /cannot start: .*(?:in use|listening)/;
+/** A node that has got as far as taking those answers within this time. */
+const ORPHAN_MS_MAX = 3000;
 
 /** Runs a cluster on this machine until it is told to end, or adds nodes to one that runs. */
 export async function start(
@@ -82,9 +86,20 @@ async function supervise(
     record(text);
   };
   const { own } = folder.facts;
-  const machine = new Machine({ ...parts, log }, folder);
-  parts.onInterrupt(() => machine.end());
-  const failure = await machine.run();
+  let machine = new Machine({ ...parts, log }, folder);
+  let isInterrupted = false;
+  parts.onInterrupt(() => {
+    isInterrupted = true;
+    machine.end();
+  });
+  let failure = await machine.run();
+  const hadOrphan = TAKEN.test(failure ?? "") &&
+    await endLateOrphans(parts, folder);
+  if (hadOrphan && !isInterrupted) {
+    log("Stopped a node that an earlier supervisor had started.");
+    machine = new Machine({ ...parts, log }, folder);
+    failure = await machine.run();
+  }
   if (failure !== undefined) {
     record(failure);
     folder.requireMember();
@@ -194,4 +209,19 @@ async function endOrphans(
   if (!folder.isUsed) return;
   // Another server may be there, or the command line may be about to mend the configuration.
   await stop(parts, folder).catch(waitingLine);
+}
+
+/** A node that was still starting has escaped {@linkcode endOrphans}. Resolves to whether there was one. */
+async function endLateOrphans(
+  parts: CommandParts,
+  folder: MachineFolder,
+): Promise<boolean> {
+  const endMs = parts.clock.monotonicMs() + ORPHAN_MS_MAX;
+  const tryOnce = (): Promise<boolean | undefined> =>
+    shutDown(parts, folder).catch((error) => void waitingLine(error));
+  while (!await tryOnce()) {
+    if (parts.clock.monotonicMs() > endMs) return false;
+    await parts.sleep(POLL_MS);
+  }
+  return true;
 }

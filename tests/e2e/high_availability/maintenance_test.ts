@@ -209,3 +209,18 @@ siteTest([], "a Sentinel port with TLS names the TLS port", async (site) => {
     /^OK$/,
   );
 });
+
+siteTest(
+  ["etcdctl"],
+  "a supervisor that is killed while its node starts is succeeded by the next",
+  async (site) => {
+    const { first } = site;
+    const [odd] = first;
+    await odd.serve().says(/Starting 1 node/);
+    await until("its node is there", () => odd.processes.length > 1);
+    Deno.kill(odd.supervisor.pid, "SIGKILL");
+    await odd.supervisor.ended;
+    for (const machine of first) machine.serve();
+    await site.settled(first);
+  },
+);
