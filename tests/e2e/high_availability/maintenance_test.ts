@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { writeTlsFiles } from "../../_support/certificates.ts";
+import { until } from "../../_support/contents.ts";
 import { CLI, manual, siteTest } from "./_site.ts";
 
 /** The manual's command for a new machine. */
