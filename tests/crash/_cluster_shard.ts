@@ -76,7 +76,7 @@ export class ClusterShard {
     return undefined;
   }
 
-  /** Resolves when all copies are in sync; all nodes have to run. */
+  /** Resolves when all copies are in sync and the master serves; all nodes have to run. */
   async settled(): Promise<void> {
     const endMs = performance.now() + SETTLE_MS_MAX;
     while (performance.now() < endMs) {
@@ -85,7 +85,10 @@ export class ClusterShard {
         using client = await leader.connect();
         const info = String(await client.call("INFO", "cluster"));
         const inSync = /cluster_shard_nodes_in_sync:(\d+)/.exec(info)?.[1];
-        if (Number(inSync) === this.nodes.length) return;
+        // The record keeps a stopped replica while the store is away.
+        const serves = () =>
+          client.call("EXISTS", "any").then(() => true, () => false);
+        if (Number(inSync) === this.nodes.length && await serves()) return;
       }
       await sleep(POLL_MS);
     }
