@@ -92,7 +92,9 @@ export class ClusterShard {
       }
       await sleep(POLL_MS);
     }
-    throw new Error("the copies do not come in sync");
+    throw new Error(
+      "the copies do not come in sync, or the master does not serve",
+    );
   }
 
   async kill(): Promise<void> {
