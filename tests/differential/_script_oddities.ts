@@ -31,7 +31,8 @@ const SCRIPTS = [
   "return redis.error_reply('--x y')",
   "return redis.status_reply('a\\r\\nb')",
   "redis.register_function('x', function() end)",
-  "return redis.call('ping\\0')",
+  // Not `ping\0`, which Redis takes for PING if its random hash seed puts both in one bucket.
+  "return redis.call('nosuch\\0')",
   "return redis.call('ping', true)",
   // Numbers as arguments and as replies.
   ...["1e15", "1e16", "1/0", "0/0"].map((number) =>
