@@ -187,6 +187,11 @@ for (const [engine, options] of Object.entries(ENGINES)) {
           { message },
           name,
         );
+        if (engine !== "compression") {
+          const info = await client.call("INFO", "memory");
+          const used = Number(/used_memory:(\d+)/.exec(info)[1]);
+          assert(used < LIMIT_BYTES, `${name} has left ${used / MIB} MiB`);
+        }
         assert.equal(await client.call("DBSIZE"), count + 1);
         await test.assertPeakBelow(80, name);
       }

@@ -99,7 +99,7 @@ export interface Engine<Call> {
    * `replyNow` replies instead if there can be no checkpoint.
    */
   listKeys(call: Call, replyNow: (call: Call) => void): void;
-  /** Takes unchanged keys out of memory, if a transaction has filled it. The caller holds no entry. */
+  /** Takes unchanged keys out of memory, if a transaction or a rollback has filled it. The caller holds no entry. */
   evictBetweenCommands(): void;
   /** With `lsm-churn`, takes all keys out of memory. It is called before each turn. */
   churn(): void;

@@ -223,7 +223,13 @@ export class Invoker {
     }
     if (failure !== undefined) this.#replyFailure(call, failure, output, mark);
     propagate(call, hasChanged);
-    if (backing !== HEAP) x.coldDropSurplus();
+    if (backing === HEAP) return;
+    x.coldDropSurplus();
+    // A rollback has brought back the values that the command had fetched and replaced.
+    const hasFailed = this.resourceFailures !== resourceFailures;
+    if (hasFailed && call.context.kind === "request") {
+      this.#services.engine.evictBetweenCommands();
+    }
   }
 
   #backing(): number {
