@@ -8,6 +8,7 @@ import {
   mergeValue,
   mergeValueLength,
 } from "./merge";
+import { recentBegin } from "./recent_blocks";
 import {
   LSM_BUDGET,
   LSM_FOUND,
@@ -41,6 +42,7 @@ export function compactRun(
   isBottom: bool,
   tableBytes: u32,
 ): i32 {
+  recentBegin();
   for (let i: u32 = 0; i < SLICE_ENTRIES; i++) {
     if (heldMerge != merge) {
       const code = mergeNext(merge);

@@ -9,6 +9,7 @@
 import { bufferData, bufferLength, bufferReserve, bufferSetLength } from "../base/buffer";
 import { crc32c } from "../base/crc32c";
 import { lz4Compress, lz4Decompress } from "../base/lz4";
+import { recentAdd, recentCompress } from "./recent_blocks";
 
 export const TRAILER_BYTES: u32 = 9;
 export const COMPRESSION_NONE: u32 = 0;
@@ -43,7 +44,9 @@ export function storedAppend(
   let kind = COMPRESSION_NONE;
   let length: u32 = 0;
   if (compress && bytes <= COMPRESS_BYTES_MAX) {
-    length = lz4Compress(ptr, bytes, start, bytes - (bytes >> 3));
+    const room = bytes - (bytes >> 3);
+    length = recentCompress(ptr, bytes, start, room);
+    if (length == 0) length = lz4Compress(ptr, bytes, start, room);
     if (length != 0) kind = COMPRESSION_LZ4;
   }
   if (kind == COMPRESSION_NONE) {
@@ -90,5 +93,7 @@ export function storedRead(
     memory.copy(target, ptr, bytes);
     return true;
   }
-  return lz4Decompress(ptr, length, target, bytes) == bytes;
+  if (lz4Decompress(ptr, length, target, bytes) != bytes) return false;
+  recentAdd(target, bytes, ptr, length);
+  return true;
 }
