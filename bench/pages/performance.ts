@@ -104,10 +104,11 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "lsm-device",
     workloads: [
-      ...["get", "hget", "hset", "zrangebyscore", "zadd", "zadd-warm"],
+      ...["get", "get-set", "set", "hget", "hset"],
+      ...["zrangebyscore", "zadd", "zadd-warm"],
       ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
-    atBothDepths: ["get"],
+    atBothDepths: ["get", "set"],
     figures: ["perSecond"],
     needs: ["kvrocks"],
   },

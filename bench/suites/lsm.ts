@@ -4,7 +4,7 @@ import { type Data, KEY, keys, strings } from "../load/data.ts";
 import type { Operation, Variables } from "../load/traffic.ts";
 import type { Deployment, Lineup } from "../runner/lineup.ts";
 import type { Run, Suite } from "../runner/suite.ts";
-import { withTuned } from "../runner/tuning.ts";
+import { tuned, withTuned } from "../runner/tuning.ts";
 import {
   TURN_SECONDS,
   type Workload,
@@ -95,7 +95,13 @@ function besideKvrocks(
       const server = stack.use(await startLsm(program, maxmemoryMib));
       sides.push(deploy(program.title, program.isPeer, server));
     }
-    for (const program of withTuned(kvrocks ? [kvrocks] : [])) {
+    // From a device, one worker always loses, and blocks of the default 16 KiB lose point reads.
+    const variants = kvrocks === undefined
+      ? []
+      : deploy === onDevice
+      ? [kvrocks, tuned(kvrocks, "rocksdb.block_size 4096")]
+      : withTuned([kvrocks]);
+    for (const program of variants) {
       const server = stack.use(await startKvrocks(program, maxmemoryMib));
       sides.push(deploy(program.title, true, server));
     }
@@ -128,6 +134,7 @@ function stringWorkloads({ scaled }: Run, deploy?: typeof onDisk): Workload[] {
     ["get", "`GET`, uniform", keys(count), [get]],
     ["get-zipf", "`GET`, Zipf", keys(count, { zipf: 0.99 }), [get]],
     ["get-set", "half `SET`, uniform", keys(count), [get, set]],
+    ["set", "`SET` of existing keys", keys(count), [set]],
   ] as const).map(([name, label, variables, operations]) => (
     { ...common, name, label, variables, operations }
   ));
@@ -299,7 +306,9 @@ const ON_DEVICE: Suite = workloadSuite(
     const collections = collectionWorkloads(run.scaled(320), lineup, "")
       .map((workload) => ({ ...workload, pipelines: [1] }));
     return [
-      stringWorkloads(run, onDevice)[0],
+      ...stringWorkloads(run, onDevice).filter(({ name }) =>
+        name !== "get-zipf"
+      ),
       ...collections,
       ...agedWorkloads(collections),
       ...jsonWorkloads(run.scaled(320), lineup),
