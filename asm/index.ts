@@ -331,6 +331,8 @@ export { shapeSet } from "./commands/shapes";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
   laneAbort,
+  laneExpectMisses,
+  laneRewind,
   laneCallsOf,
   laneInput,
   laneLimits,
@@ -375,7 +377,7 @@ export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
 export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";
 export { pageRoom } from "./paged/pool";
-export { pageAheadAt, pagesAhead } from "./paged/read_ahead";
+export { pageAheadAt, pagesAhead, pagesOfChain } from "./paged/read_ahead";
 export {
   pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedValues, pagedWorkBegin,
   pagesBegin, pagesChangedBytes, pagesConfigure, pagesCount, pagesSwapped,

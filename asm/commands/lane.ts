@@ -13,12 +13,13 @@
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { hasChangedKeys, observedCount } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
+import { coldIsAwaited } from "../keyspace/cold_fetch";
 import { surplusBeginKernel, surplusEnd } from "../keyspace/cold_surplus";
 import { coldDropSurplus } from "../keyspace/cold_surplus_drop";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { snapshotOn } from "../keyspace/snapshot";
 import { snapshotSetReading } from "../keyspace/snapshot_reading";
-import { frameArgc } from "../resp/frame";
+import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
 import { outputBound, outputSelect, outputSelected, outputTruncate, outputUnbound, outputWritten } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
@@ -29,10 +30,12 @@ import {
   aheadTake,
   lookAhead,
 } from "./lane_ahead";
-import { Kernel, kernelAt, KERNELS_MAX } from "./kernels";
+import { Kernel, kernelAt, KERNELS_MAX, Keys } from "./kernels";
 import {
   hasFetchedTooMuch,
+  laneCommandLength,
   laneCommandSet,
+  laneDb,
   laneHashForget,
   laneMemoryMax,
 } from "./lane_common";
@@ -221,8 +224,33 @@ function runKernel(kernel: Kernel): bool {
   return coldOn || tierOn ? runAboveLowerTier(kernel) : runPlain(kernel);
 }
 
+/** Whether fetches have lately needed the device. */
+let expectsMisses: bool = false;
+
+export function laneExpectMisses(isOn: bool): void {
+  expectsMisses = isOn;
+}
+
+/** Whether a client's command has to wait for its key. Asking first spares the exception of a fetch. */
+function awaitsDevice(kernel: Kernel): bool {
+  return (mode & LANE_CLIENT) != 0 && kernel.keys == Keys.First && frameArgc > 1 &&
+    coldIsAwaited(laneDb, argPtr(1), argLength(1));
+}
+
+/** A longer command is not parsed twice. */
+const REWOUND_BYTES_MAX: u32 = 16 * 1024;
+
+/** Gives the command that a kernel has just declined back to the input; false if it cannot be parsed again. */
+export function laneRewind(): bool {
+  const bytes = laneCommandLength();
+  if (bytes == 0 || bytes > REWOUND_BYTES_MAX || load<u8>(input - bytes) != 0x2a) return false;
+  laneInput(state, input - bytes, left + bytes);
+  return true;
+}
+
 function runAboveLowerTier(kernel: Kernel): bool {
   coldDropSurplus();
+  if (expectsMisses && awaitsDevice(kernel)) return false;
   kernelReplyStart = outputWritten();
   kernelHits = hits;
   kernelMisses = misses;

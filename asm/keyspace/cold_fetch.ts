@@ -46,6 +46,11 @@ import { nameBytes, nameNew } from "./undo_names";
 @external("host", "fetch")
 declare function hostFetch(key: u32, length: u32): i32;
 
+/** Starts the reads that a look-up of a key of the store needs; true if they take time. */
+// @ts-ignore: declared by the host
+@external("host", "prefetch")
+declare function hostPrefetch(key: u32, length: u32): bool;
+
 /** Stores a document from its text: its entry. */
 // @ts-ignore: declared by the host
 @external("host", "fetchDocument")
@@ -113,6 +118,12 @@ export function coldWants(db: u32, key: u32, length: u32): u32 {
     isBuried(cold, key, length, hash) || !putKey(cold, key, length)
   ) return 0;
   return KEY_HEAD_BYTES + length;
+}
+
+/** Whether a look-up of the key would wait for the device, whose reads have then been started. */
+export function coldIsAwaited(db: u32, key: u32, length: u32): bool {
+  const bytes = coldWants(db, key, length);
+  return bytes != 0 && hostPrefetch(keyRoom, bytes);
 }
 
 /** Brings a key into memory that is not there; false if the store has none. */

@@ -60,6 +60,7 @@ export {
   cacheMisses,
   cacheSetDataLimit,
   cacheSetLimit,
+  cachePin,
   cacheUnpin,
   cacheUsed,
 } from "./cache";
@@ -79,10 +80,13 @@ export {
   versionNew,
 } from "./version";
 export {
+  lookupCount,
   lookupFilterChecks,
   lookupFilterNegatives,
   lookupFilterWrong,
   lookupFree,
+  lookupKeep,
+  lookupLeaveRow,
   lookupNew,
   lookupRun,
   lookupSkipFilter,

@@ -38,6 +38,7 @@ import {
   LINE_BYTES,
   PARTITION_LINES,
 } from "./filter";
+import { Row, rowAdd, rowNew, rowTake, rowValue } from "./rows";
 import {
   corrupt,
   HEAT_DATA,
@@ -76,6 +77,15 @@ class Lookup {
   block: u32;
   value: u32;
   valueLength: u32;
+  /** The result of an earlier look-up of the key, or 0. */
+  row: u32;
+}
+
+let lookups: u64 = 0;
+
+/** The look-ups so far that have found no row. */
+export function lookupCount(): f64 {
+  return <f64>lookups;
 }
 
 let filterChecks: u64 = 0;
@@ -116,6 +126,9 @@ export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
   op.keyLength = keyLength;
   op.hash = xxh64(key, keyLength, FILTER_SEED);
   bytesCopy(ptr + offsetof<Lookup>(), key, keyLength);
+  op.row = rowTake(version, <u32>op.hash, key, keyLength);
+  if (op.row != 0) return ptr;
+  lookups++;
   touchFilters(op);
   return ptr;
 }
@@ -140,7 +153,23 @@ function touchFilters(op: Lookup): void {
 /** Ends a look-up; its value is gone. */
 export function lookupFree(ptr: u32): void {
   cacheUnpin(changetype<Lookup>(ptr).block);
+  free(changetype<Lookup>(ptr).row);
   free(ptr);
+}
+
+/** Leaves the row that has answered a look-up, if one has, for the next. Its value may then be gone. */
+export function lookupLeaveRow(ptr: u32): void {
+  const op = changetype<Lookup>(ptr);
+  if (op.row != 0) rowAdd(op.row);
+  op.row = 0;
+}
+
+/** Keeps the result of `lookupRun`, which is FOUND, TOMBSTONE or END, for the next look-up of the key (rows.ts). */
+export function lookupKeep(ptr: u32, code: i32): void {
+  const op = changetype<Lookup>(ptr);
+  const key = ptr + offsetof<Lookup>();
+  if (op.row == 0) op.row = rowNew(op.version, <u32>op.hash, code, key, op.keyLength, op.value, op.valueLength);
+  lookupLeaveRow(ptr);
 }
 
 export function lookupValue(ptr: u32): u32 {
@@ -154,6 +183,11 @@ export function lookupValueLength(ptr: u32): u32 {
 /** FOUND, TOMBSTONE, END (in no table), NEED, CORRUPT or OUT_OF_MEMORY. */
 export function lookupRun(ptr: u32): i32 {
   const op = changetype<Lookup>(ptr);
+  if (op.row != 0) {
+    op.value = rowValue(op.row);
+    op.valueLength = changetype<Row>(op.row).valueLength;
+    return changetype<Row>(op.row).code;
+  }
   const key = ptr + offsetof<Lookup>();
   while (true) {
     if (op.stage == STAGE_TABLE && !nextTable(op, key)) return LSM_END;

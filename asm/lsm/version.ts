@@ -19,6 +19,7 @@ import {
   bufferReserve,
   bufferTake,
 } from "../base/buffer";
+import { rowsForget } from "./rows";
 import { bytesCompare, bytesCopy } from "../base/bytes";
 import { Table } from "./table";
 
@@ -44,6 +45,7 @@ export function versionNew(): u32 {
 
 /** Frees a version, not its tables. */
 export function versionFree(version: u32): void {
+  rowsForget(version);
   const drops = versionDrops(version);
   if (drops != 0) {
     for (let i: u32 = 0; i < bufferLength(drops); i += DROP_BYTES) {

@@ -128,8 +128,12 @@ function validate(tree: u32, frame: u32, level: u32, count: u32, isOptional: boo
   return frame;
 }
 
+/** The link of the chain that has last begun to be fetched. */
+export let fetchedLink: u64 = 0;
+
 /** Fetches a leaf that has deltas. The leaf comes last, so that no throw leaves it without them. */
 function fetchChain(tree: u32, link: u64, count: u32, isOptional: bool): u32 {
+  fetchedLink = link;
   const bytes = deltasRead(tree, link, isOptional);
   const frame = bytes == 0 ? 0 : treePage(tree, linkedPage(tree, link, 0), 0, ANY_COUNT, isOptional);
   if (frame == 0) return 0;

@@ -4,9 +4,10 @@
  * read-ahead of files, the window grows with the distance that the walk has come.
  */
 import { linkedPage } from "./chain";
-import { cursorLeavesCrossed, cursorMovesBack, cursorTree, movingCursor, pathIndex, pathPage } from "./cursor";
+import { frameIsDirty } from "./checkpoint";
+import { cursorLeavesCrossed, cursorMovesBack, cursorTree, fetchedLink, movingCursor, pathIndex, pathPage } from "./cursor";
 import { FRAME_VALUE, frameBlock, frameFind, frameLength } from "./frame";
-import { CHAIN_PAGES, HEAD_READER, treeKeyBytes, treeValue } from "./layout";
+import { CHAIN_PAGES, chainStart, HEAD_READER, treeKeyBytes, treeValue } from "./layout";
 import { childPage, pageCount, pageIsSound, pageLevel } from "./page";
 import { arriving } from "./pool";
 
@@ -45,6 +46,18 @@ export function pagesAhead(): u32 {
     if (frameFind(value, leaf) != 0) continue;
     for (let number = leaf; number <= link; number++) store<u64>(numbers + (count++ << 3), number);
     if (count >= WINDOW_MAX) break;
+  }
+  return count;
+}
+
+/** The same for the pages that the one being fetched is of no use without: the earlier ones of its chain. */
+export function pagesOfChain(): u32 {
+  const first = chainStart(fetchedLink);
+  let count: u32 = 0;
+  if (load<u64>(arriving) > fetchedLink) return 0;
+  for (let number = first; number < load<u64>(arriving); number++) {
+    const frame = frameFind(load<u32>(arriving, FRAME_VALUE), number);
+    if (frame == 0 || frameBlock(frame) == 0 && !frameIsDirty(frame)) store<u64>(numbers + (count++ << 3), number);
   }
   return count;
 }

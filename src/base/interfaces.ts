@@ -30,15 +30,25 @@ export interface PositionedFile {
    * Fills all of `bytes` from the page cache. False if that needs a device, or fails for
    * any other reason, which {@linkcode readAt} reports. Absent where the system cannot tell.
    */
-  readonly readCachedAt?: (bytes: Uint8Array, offset: number) => boolean;
+  readCachedAt?(bytes: Uint8Array, offset: number): boolean;
+  /** Has the device begin to read a range into the page cache. */
+  readAhead?(offset: number, length: number): void;
+  /**
+   * Starts a read from the device that needs no thread, and leaves the page cache as it is.
+   * False if it cannot. The reader is called later, and the file must be open until then.
+   */
+  readDirect?(offset: number, length: number, reader: DirectReader): boolean;
   stat(): FileStat;
   close(): void;
 }
 
-/** Prepares a file descriptor for reads at random, and returns its {@linkcode PositionedFile.readCachedAt}. */
-export type CachedRead = (
-  descriptor: number,
-) => (bytes: Uint8Array, offset: number) => boolean;
+/** Takes the result of {@linkcode PositionedFile.readDirect}. */
+export interface DirectReader {
+  /** Where the bytes are to be put, just before `end`. */
+  room(): Uint8Array;
+  /** @param isRead false if the read has failed, for a reason that `readAt` reports */
+  end(isRead: boolean): void;
+}
 
 /**
  * Returns the memory of whole WASM pages to the operating system. They stay usable, but
@@ -121,8 +131,6 @@ export interface DirectoryWatch {
 
 /** Synchronous access to the file system. Every method throws `FileError`. */
 export interface Files {
-  /** Whether a `readCachedAt` that fails has begun to bring its bytes into the page cache. */
-  readonly missesStartReads?: boolean;
   /** `stat` is sure to report a deletion from outside only after a `syncInBackground`. */
   readonly findsDeletionsLater?: boolean;
   readFile(path: string): Uint8Array;

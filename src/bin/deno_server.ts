@@ -3,7 +3,7 @@
 // The first imports, so that no other module runs with the FFI permission.
 import { earlyThreads } from "../platform/deno/early_threads.ts";
 import {
-  cachedRead,
+  deviceCalls,
   directWrite,
   favorThroughput,
   monotonicMs,
@@ -27,9 +27,10 @@ export async function main(): Promise<void> {
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
     process: new DenoProcess(threadCpuSeconds, trimMalloc, favorThroughput),
-    files: new DenoFiles(cachedRead, directWrite),
+    files: new DenoFiles(deviceCalls, directWrite),
     releasePages,
-    openReactor: (hasBell) => openReactor(socketCalls, hasBell),
+    openReactor: (hasBell) =>
+      openReactor(socketCalls, hasBell, deviceCalls?.directReads),
     reactorNeeds,
     reactorThreads: earlyThreads.length,
     startIoThread: denoPlatform.startIoThread && ((beginning) => {

@@ -41,6 +41,8 @@ export interface ColdStore {
   readonly pages: PageHost;
   /** Looks up a key of the store; the length of its value, now at `coldRoom`, or -1. */
   fetch(keyPtr: number, keyLength: number): number;
+  /** Starts the reads that `fetch` needs; true if the command is to wait for them. */
+  prefetch(keyPtr: number, keyLength: number): boolean;
   /** Stores the document of a text; its entry, or 0 when out of memory. */
   fetchDocument(
     db: number,
@@ -85,6 +87,8 @@ export class Core {
   cold: ColdStore | undefined = undefined;
   /** Set while a client's command runs: whether a fetch may abandon it instead of blocking. */
   isAbandonable: (() => boolean) | undefined = undefined;
+  /** The same for the commands of the running script, if that can be rolled back and run again. */
+  isScriptAbandonable: (() => boolean) | undefined = undefined;
   /** With a store, while a kernel runs for a script or a transaction: the count of changes before it. */
   dirtyBeforeKernel: number | undefined = undefined;
   /** Set during a snapshot: takes the core's RDB output so far, and these bytes behind it. */
@@ -184,6 +188,7 @@ export class Core {
         core.documentPiece(head, ptr, length, isFirst, isLast),
       announceJson: () => core.announceJson(),
       fetch: (key, length) => core.cold!.fetch(key, length),
+      prefetch: (key, length) => core.cold!.prefetch(key, length),
       fetchDocument: (db, key, keyLength, text, length) =>
         core.cold!.fetchDocument(db, key, keyLength, text, length),
       fetchFailed: (problem) => core.cold!.fetchFailed(problem),
@@ -266,8 +271,8 @@ export class Core {
   }
 
   /** `laneResume`, through which no failed fetch escapes. */
-  laneResume(db: number, mode: number): number {
-    this.isAbandonable = isKernelAbandonable;
+  laneResume(db: number, mode: number, mayWait: boolean = true): number {
+    if (mayWait) this.isAbandonable = isKernelAbandonable;
     try {
       return this.x.laneResume(db, mode);
     } catch (error) {
@@ -292,13 +297,16 @@ export class Core {
 
   /** `scriptCall`, through which no failed fetch escapes. */
   scriptCall(count: number): number {
-    if (this.cold !== undefined) this.dirtyBeforeKernel = this.x.dirtyCount();
+    if (this.cold !== undefined) {
+      this.dirtyBeforeKernel = this.x.dirtyCount();
+      this.isAbandonable = this.isScriptAbandonable;
+    }
     try {
       return this.x.scriptCall(count);
     } catch (error) {
       return this.abortKernel(error);
     } finally {
-      this.dirtyBeforeKernel = undefined;
+      this.dirtyBeforeKernel = this.isAbandonable = undefined;
     }
   }
 

@@ -2,11 +2,7 @@
 
 import fs from "node:fs";
 import { FileError } from "../base/file_error.ts";
-import type {
-  CachedRead,
-  FileStat,
-  PositionedFile,
-} from "../base/interfaces.ts";
+import type { FileStat, PositionedFile } from "../base/interfaces.ts";
 import { driveCacheFlusher } from "./node/drive_cache.ts";
 
 const flushDriveCache = driveCacheFlusher();
@@ -65,7 +61,6 @@ export function promised<T = void>(
 
 /** A file by its descriptor. Only these reads take a position, so they need not wait for each other. */
 export class DescriptorFile implements PositionedFile {
-  readonly readCachedAt: PositionedFile["readCachedAt"];
   protected readonly descriptor: number;
   protected readonly path: string;
 
@@ -73,14 +68,9 @@ export class DescriptorFile implements PositionedFile {
     path: string,
     flags: string | number,
     mode?: number,
-    cachedRead?: CachedRead,
   ) {
-    const descriptor = attempt(path, () => fs.openSync(path, flags, mode));
-    this.descriptor = descriptor;
+    this.descriptor = attempt(path, () => fs.openSync(path, flags, mode));
     this.path = path;
-    let read: PositionedFile["readCachedAt"];
-    this.readCachedAt = cachedRead &&
-      ((bytes, offset) => (read ??= cachedRead(descriptor))(bytes, offset));
   }
 
   readAt(bytes: Uint8Array, offset: number): number {

@@ -9,6 +9,7 @@
 import { FileError } from "../../src/base/file_error.ts";
 import { directoryOf } from "../../src/base/path.ts";
 import type {
+  DirectReader,
   Files,
   FileStat,
   OpenFile,
@@ -90,6 +91,8 @@ export class MemoryFiles implements Files {
   readonly failures = new Map<Operation, string>();
   /** If set before a file is opened: whether the page cache has the bytes at an offset. */
   isCached: ((path: string, offset: number) => boolean) | undefined = undefined;
+  /** Whether misses are read past the page cache, or by the fallback. */
+  hasDirectReads = true;
   /** Syncs in the background do not end before this does. */
   syncGate: Promise<void> = Promise.resolve();
   /** A write or sync in the background waits for the promise that this returns, if any. */
@@ -318,6 +321,7 @@ export class MemoryFiles implements Files {
   afterCrash(below: (limit: number) => number): MemoryFiles {
     const after = new MemoryFiles();
     after.isCached = this.isCached;
+    after.hasDirectReads = this.hasDirectReads;
     const names = new Map(this.#durable);
     const kept = below(this.#pending.length + 1);
     for (const { apply } of this.#pending.slice(0, kept)) apply(names);
@@ -454,6 +458,7 @@ class MemoryDescriptor implements Descriptor {
 
 class MemoryPositionedFile implements PositionedFile {
   readonly readCachedAt: PositionedFile["readCachedAt"];
+  readonly readAhead: PositionedFile["readAhead"];
 
   constructor(
     readonly files: MemoryFiles,
@@ -461,6 +466,7 @@ class MemoryPositionedFile implements PositionedFile {
     readonly inode: Inode,
   ) {
     if (files.isCached === undefined) return;
+    this.readAhead = (offset) => void files.isCached!(path, offset);
     this.readCachedAt = (bytes, offset) => {
       const end = offset + bytes.length;
       if (end > inode.length || !files.isCached!(path, offset)) return false;
@@ -483,6 +489,16 @@ class MemoryPositionedFile implements PositionedFile {
     await this.files.readGate;
     this.files.backgroundReads++;
     return this.readAt(bytes, offset);
+  }
+
+  readDirect(offset: number, length: number, reader: DirectReader): boolean {
+    if (!this.files.hasDirectReads) return false;
+    const bytes = new Uint8Array(length);
+    this.readAtInBackground(bytes, offset).catch(() => 0).then((count) => {
+      if (count === length) reader.room().set(bytes);
+      reader.end(count === length);
+    });
+    return true;
   }
 
   stat(): FileStat {

@@ -92,6 +92,13 @@ export interface Engine<Call> {
   scanning(read: () => void): void;
   /** Reads the keys of the command in the current frame, whose fetch would have blocked. */
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown>;
+  /**
+   * If the kernel of the command in the current frame has just missed, gives the command back
+   * to the lane's input, parks the client until the read has ended, and returns true.
+   */
+  parksForKernel(client: Client, id: number): boolean;
+  /** Parks a master's client if the next commands of its stream, at this address, wait for keys. */
+  parksForStream(client: Client, ptr: number, length: number): boolean;
   /** Parks a client until a write stall ends. */
   add(client: Client): void;
   /**

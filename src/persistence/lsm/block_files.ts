@@ -2,7 +2,7 @@
 
 import type { Files, PositionedFile } from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
-import { LsmCorruption } from "./errors.ts";
+import { isReadFailure, LsmCorruption } from "./errors.ts";
 import { HEAT_PARTITION, HEAT_SCAN, OUT_OF_MEMORY } from "./codes.ts";
 import { tableName } from "./names.ts";
 import type { SecondaryCache } from "./secondary_cache.ts";
@@ -10,12 +10,6 @@ import type { SecondaryCache } from "./secondary_cache.ts";
 /** A larger block is one huge value, of which no spare copy is kept. */
 export const HUGE_BYTES = 16 * 1024 * 1024;
 
-/** Bytes read at once, at most, by whoever goes through a table from front to back. */
-const AHEAD_BYTES_MAX = 256 * 1024;
-/** Tables that are read at the same time, of a few levels and level 0. */
-const AHEAD_TABLES_MAX = 32;
-/** The first step ahead, once a second block is read behind a first. */
-const AHEAD_BYTES_MIN = 32 * 1024;
 /** A file system that refuses so many reads of cached bytes does not support them. */
 const REFUSALS_MAX = 8;
 
@@ -31,12 +25,24 @@ interface OpenTable {
   reads: number;
   /** Set if it is to be closed when the last of them has ended, and called then. */
   onClosed: (() => void) | undefined;
+  /** By offset, those who wait for a block that is being read past the page cache. */
+  readonly awaited: Map<number, OnBlock[]>;
+  /** The offsets of blocks for which a wait has ended in a failure. Another would be in vain. */
+  readonly failed: Set<number>;
   /** Whether it was read since `#closeUnused` last passed it. */
   isUsed: boolean;
 }
 
+/** Takes a block, pinned, or 0 if it cannot be read. */
+type OnBlock = (block: number) => void;
+
 /** A block's table, its offset and stored length there, and its heat in the cache. */
-type Block = [number: number, offset: number, stored: number, heat: number];
+export type Block = [
+  number: number,
+  offset: number,
+  stored: number,
+  heat: number,
+];
 
 /** The block that the module has asked for with NEED. */
 export function neededBlock({ x }: LsmCore): Block {
@@ -55,7 +61,7 @@ export function invalidBlock({ x }: LsmCore): LsmCorruption {
 }
 
 /** Throws `LsmCorruption` if a read has not given all of a block. */
-function checkLength(
+export function checkLength(
   number: number,
   offset: number,
   stored: number,
@@ -126,6 +132,8 @@ export class BlockFiles {
       ),
       reads: 0,
       onClosed: undefined,
+      awaited: new Map(),
+      failed: new Set(),
       isUsed: false,
     };
     this.#open.set(number, table);
@@ -239,9 +247,70 @@ export class BlockFiles {
     if (block !== 0 || !this.detectsMisses) return block;
     const scratch = this.#core.scratch(stored);
     const bytes = this.#core.view(scratch, stored);
-    if (!this.#table(number).file.readCachedAt!(bytes, offset)) return 0;
+    const { failed, file } = this.#table(number);
+    if (!file.readCachedAt!(bytes, offset)) {
+      if (!failed.has(offset)) return 0;
+      const repaired = this.#readNow(number, offset, stored, heat);
+      failed.delete(offset);
+      return repaired;
+    }
     this.#count(number, offset, stored, stored);
     return this.#admitted(number, offset, scratch, stored, heat);
+  }
+
+  /** Has the device read the block that the module has asked for into the page cache. */
+  readNeededAhead(): void {
+    const [number, offset, stored] = neededBlock(this.#core);
+    this.#open.get(number)?.file.readAhead?.(offset, stored);
+  }
+
+  /** Reads a block that `loadNeededCached` has missed: from the device, or else on a thread. */
+  loadLater(block: Block, onBlock: OnBlock): void {
+    const [number, offset, stored] = block;
+    // A table that was opened beyond the limit must be free to be closed.
+    const isUsable = this.detectsMisses && this.#open.size <= this.#openMax;
+    const table = isUsable ? this.#open.get(number) : undefined;
+    const others = table?.awaited.get(offset);
+    if (others !== undefined) return void others.push(onBlock);
+    let ptr = 0;
+    const isStarted = table?.file.readDirect?.(offset, stored, {
+      room: () => this.#core.view(ptr = this.#core.scratch(stored), stored),
+      end: (isRead) => this.#endDirect(table, block, isRead ? ptr : 0),
+    });
+    if (isStarted !== true) return this.#loadOnThread(block, onBlock);
+    table!.reads++;
+    table!.awaited.set(offset, [onBlock]);
+  }
+
+  /** @param ptr the block's stored bytes; 0 if the read has failed */
+  #endDirect(table: OpenTable, block: Block, ptr: number): void {
+    const [number, offset, stored, heat] = block;
+    const waiters = table.awaited.get(offset)!;
+    table.awaited.delete(offset);
+    this.#endRead(table);
+    let loaded = 0;
+    try {
+      if (ptr !== 0) {
+        this.#count(number, offset, stored, stored);
+        loaded = this.#admitted(number, offset, ptr, stored, heat);
+      }
+    } catch (error) {
+      if (!isReadFailure(error) && !(error instanceof RangeError)) throw error;
+    }
+    // Through the page cache, where the command then meets the failure itself.
+    if (loaded === 0) {
+      return waiters.forEach((onBlock) => this.#loadOnThread(block, onBlock));
+    }
+    for (let i = 1; i < waiters.length; i++) this.#core.x.cachePin(loaded);
+    for (const onBlock of waiters) onBlock(loaded);
+  }
+
+  #loadOnThread(block: Block, onBlock: OnBlock): void {
+    const [number, offset] = block;
+    this.load(...block).then(onBlock, () => {
+      this.#open.get(number)?.failed.add(offset);
+      onBlock(0);
+    });
   }
 
   /**
@@ -318,13 +387,17 @@ export class BlockFiles {
     try {
       return await table.file.readAtInBackground(bytes, offset);
     } finally {
-      table.reads--;
-      if (table.onClosed !== undefined && table.reads === 0) {
-        table.onClosed();
-        table.file.close();
-      }
-      if (table.reads === 0) this.#queue.shift()?.();
+      this.#endRead(table);
     }
+  }
+
+  #endRead(table: OpenTable): void {
+    if (--table.reads > 0) return;
+    if (table.onClosed !== undefined) {
+      table.onClosed();
+      table.file.close();
+    }
+    this.#queue.shift()?.();
   }
 
   #count(number: number, offset: number, wanted: number, got: number): void {
@@ -387,98 +460,5 @@ export class BlockFiles {
     this.figures.reads++;
     this.figures.readBytes += count;
     return count;
-  }
-}
-
-interface Ahead {
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
-
-/**
- * Reads the blocks of tables in their order, the more at once the longer that
- * goes on. One user at a time. Filters and indexes lie apart from the data, so
- * they are read on their own and leave what was read ahead in place.
- */
-export class ReadAhead {
-  readonly #source: BlockFiles;
-  readonly #isWhole: boolean;
-  readonly #ahead = new Map<number, Ahead>();
-
-  /** @param isWhole whether all of each table will be read */
-  constructor(source: BlockFiles, isWhole = false) {
-    this.#source = source;
-    this.#isWhole = isWhole;
-  }
-
-  #bytesFor(number: number, offset: number, stored: number): number {
-    if (this.#isWhole) return Math.max(stored, AHEAD_BYTES_MAX);
-    const before = this.#ahead.get(number);
-    if (before === undefined) return stored;
-    const { length } = before.bytes;
-    const start = offset - before.offset;
-    // Behind what was read, or at a block that was read in part.
-    if (start <= 0 || start > length) return stored;
-    const wanted = Math.max(2 * length, AHEAD_BYTES_MIN);
-    return Math.max(stored, Math.min(wanted, AHEAD_BYTES_MAX));
-  }
-
-  /** Where a table's next bytes are read to: in place of its last ones, if they fit. */
-  #bufferFor(number: number, offset: number, stored: number): Uint8Array {
-    const length = this.#bytesFor(number, offset, stored);
-    const before = this.#ahead.get(number)?.bytes.buffer;
-    this.#ahead.delete(number);
-    return before?.byteLength === length
-      ? new Uint8Array(before)
-      : new Uint8Array(length);
-  }
-
-  /** As `BlockFiles.loadNow`. */
-  loadNow([number, offset, stored, heat]: Block): number {
-    const have = this.#find(number, offset, stored);
-    if (have !== null) return this.#source.admit(number, offset, have, heat);
-    if (heat >= HEAT_PARTITION || stored > HUGE_BYTES) {
-      return this.#source.loadNow(number, offset, stored, heat);
-    }
-    const bytes = this.#bufferFor(number, offset, stored);
-    const count = this.#source.aheadNow(number, offset, bytes);
-    return this.#keep(number, offset, stored, bytes, count, heat);
-  }
-
-  /** As `BlockFiles.load`. */
-  async load([number, offset, stored, heat]: Block): Promise<number> {
-    const have = this.#find(number, offset, stored);
-    if (have !== null) return this.#source.admit(number, offset, have, heat);
-    if (heat >= HEAT_PARTITION || stored > HUGE_BYTES) {
-      return await this.#source.load(number, offset, stored, heat);
-    }
-    const bytes = this.#bufferFor(number, offset, stored);
-    const count = await this.#source.ahead(number, offset, bytes);
-    return this.#keep(number, offset, stored, bytes, count, heat);
-  }
-
-  #find(number: number, offset: number, stored: number): Uint8Array | null {
-    const ahead = this.#ahead.get(number);
-    if (ahead === undefined) return null;
-    const start = offset - ahead.offset;
-    if (start < 0 || start + stored > ahead.bytes.length) return null;
-    return ahead.bytes.subarray(start, start + stored);
-  }
-
-  #keep(
-    number: number,
-    offset: number,
-    stored: number,
-    bytes: Uint8Array,
-    count: number,
-    heat: number,
-  ): number {
-    checkLength(number, offset, stored, count);
-    // The last one used stands at the end; a table that was left stands first.
-    this.#ahead.set(number, { offset, bytes: bytes.subarray(0, count) });
-    if (this.#ahead.size > AHEAD_TABLES_MAX) {
-      this.#ahead.delete(this.#ahead.keys().next().value!);
-    }
-    return this.#source.admit(number, offset, bytes.subarray(0, stored), heat);
   }
 }

@@ -37,10 +37,15 @@ export class DeferredReads {
     return true;
   };
 
-  /** Notes the read of a deferred fetch. The misses of one round of events share a promise. */
+  /** Notes the read of a deferred fetch. */
   add(read: Promise<void>): void {
     if (this.#probed === undefined) this.#abandoning = read;
-    else if (this.#probed.at(-1) !== read) this.#probed.push(read);
+    else this.#probed.push(read);
+  }
+
+  /** Whether `take` has a read. */
+  get hasRead(): boolean {
+    return this.#abandoning !== undefined;
   }
 
   /** Takes the read for which a kernel or a handler has just been abandoned, if there is one. */

@@ -217,11 +217,37 @@ export class KeyStore implements ColdStore {
     return (key, visit, isOptional) => {
       const onMiss = isOptional ? this.deferred.onOptionalMiss : readAhead;
       try {
-        return this.store.visitNow(key, visit, version, onMiss);
+        const visited = this.store.visitNow(
+          key,
+          visit,
+          version,
+          onMiss,
+          this.#isInScript,
+        );
+        return typeof visited === "boolean"
+          ? visited
+          : this.#withChain(visited, key, version);
       } catch (error) {
         throw this.#unreadable(error);
       }
     };
+  }
+
+  /** The read of a page, together with those of the pages that it is a delta of. */
+  #withChain(
+    read: Promise<void>,
+    key: Uint8Array,
+    version?: Version,
+  ): Promise<void> {
+    const { x } = this.#core;
+    const count = x.pagesOfChain();
+    if (count === 0) return read;
+    const id = idOfPage(key);
+    const others = Array.from(
+      { length: count },
+      (_, i) => this.store.warm(pageKey(id, x.pageAheadAt(i)), version),
+    );
+    return Promise.all([read, ...others]).then(() => {});
   }
 
   /** Makes the databases what the last checkpoint has, whatever they are. */
@@ -307,6 +333,11 @@ export class KeyStore implements ColdStore {
 
   // ----------------------------------------------------------------- fetching
 
+  /** A script's rollback forgets pages that it has read, and needs again when it is repeated. */
+  get #isInScript(): boolean {
+    return this.#core.isScriptAbandonable !== undefined;
+  }
+
   fetch(keyPtr: number, keyLength: number): number {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
@@ -332,6 +363,7 @@ export class KeyStore implements ColdStore {
         },
         undefined,
         this.deferred.onMiss,
+        this.#isInScript,
       );
     } catch (error) {
       throw this.#unreadable(error);
@@ -345,6 +377,15 @@ export class KeyStore implements ColdStore {
     this.fileFetches++;
     if (isTimed && monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
     return length;
+  }
+
+  prefetch(keyPtr: number, keyLength: number): boolean {
+    if (!this.store.detectsMisses) return false;
+    const read = this.store.warm(this.#core.view(keyPtr, keyLength));
+    if (read === undefined) return false;
+    this.deferred.misses++;
+    this.deferred.add(read);
+    return true;
   }
 
   /** Runs look-ups that are not a client's, and leaves them out of the counts of fetches. */
@@ -367,6 +408,13 @@ export class KeyStore implements ColdStore {
     return length === 0
       ? undefined
       : this.store.warm(this.#core.view(x.coldKey(), length));
+  }
+
+  /** Has the device read a key into the page cache, without anybody waiting for it. */
+  hint(db: number, keyPtr: number, keyLength: number): void {
+    const { x } = this.#core;
+    const length = x.coldWants(db, keyPtr, keyLength);
+    if (length !== 0) this.store.hint(this.#core.view(x.coldKey(), length));
   }
 
   #unreadable(error: unknown): unknown {

@@ -7,8 +7,8 @@ import {
   HUGE_BYTES,
   invalidBlock,
   neededBlock,
-  ReadAhead,
 } from "./block_files.ts";
+import { ReadAhead } from "./read_ahead.ts";
 import { compareBytes } from "./byte_codec.ts";
 import {
   BUDGET,

@@ -1,13 +1,16 @@
 /** Point lookups in the store: they run the module's lookup and load the blocks that it needs. */
 
 import { type LsmCore, present } from "../../core/mod.ts";
-import { type BlockFiles, invalidBlock, neededBlock } from "./block_files.ts";
+import {
+  type Block,
+  type BlockFiles,
+  invalidBlock,
+  neededBlock,
+} from "./block_files.ts";
 import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
-import { RowCache } from "./row_cache.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
-import type { MissQueue } from "./miss_queue.ts";
 
 /** Called before a lookup makes a read that is known to wait for a device; true defers the lookup. */
 export type OnMiss = (key: Uint8Array) => boolean;
@@ -17,13 +20,10 @@ export type Visited = boolean | Promise<void>;
 
 /** The lookups of one store. */
 export class Lookups {
-  /** Without it, each miss is read by a background thread. */
-  missQueue: MissQueue | undefined = undefined;
   readonly #core: LsmCore;
   readonly #versions: Versions;
   readonly #blocks: BlockFiles;
   readonly #counters: Counters;
-  readonly #rows = new RowCache();
   readonly #onCorruption: (error: LsmCorruption) => void;
 
   constructor(
@@ -70,33 +70,36 @@ export class Lookups {
   /**
    * Shows the value of a key to `visit`, before the store is used again, holding
    * the loop up while it reads; false if there is none.
+   *
+   * @param isRepeated the lookup may come again soon, so a result that has waited for it stays
    */
   visitNow(
     key: Uint8Array,
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version,
     onMiss?: OnMiss,
+    isRepeated: boolean = false,
   ): Visited {
-    const row = this.#rows.take(version, key);
-    if (row !== undefined) {
-      this.#counters.found++;
-      visit(row);
-      return true;
-    }
     const { x } = this.#core;
     const op = this.#beginLookup(version.ptr, key);
-    let isDeferred = false;
-    const defers = onMiss && ((): boolean => isDeferred = onMiss(key));
+    let missed: Block | undefined;
+    const defers = onMiss && ((): boolean => {
+      // `onMiss` may look up other keys.
+      const block = neededBlock(this.#core);
+      if (onMiss(key)) missed = block;
+      return missed !== undefined;
+    });
     try {
-      for (let pinned = 0; !isDeferred;) {
+      for (let pinned = 0; missed === undefined;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
         if (code !== NEED) return this.#found(op, code, visit);
         pinned = this.#loadNeeded(op, defers);
       }
-      return this.#defer(op, key, version);
+      return this.#defer(op, version, missed);
     } finally {
-      if (!isDeferred) x.lookupFree(op);
+      if (isRepeated) x.lookupLeaveRow(op);
+      if (missed === undefined) x.lookupFree(op);
     }
   }
 
@@ -124,64 +127,60 @@ export class Lookups {
   ): Promise<void> | undefined {
     const { x } = this.#core;
     const op = this.#beginLookup(version.ptr, key);
-    if (this.#advance(op, key, version)) return void x.lookupFree(op);
-    return this.#defer(op, key, version);
+    if (this.#advance(op, 0)) return void x.lookupFree(op);
+    return this.#defer(op, version, neededBlock(this.#core));
   }
 
-  /** Continues a lookup as its blocks arrive, and frees it. */
-  #defer(op: number, key: Uint8Array, version: Version): Promise<void> {
-    const { x } = this.#core;
-    const copy = key.slice();
+  /** Continues a lookup that needs a block as its blocks arrive, and frees it. */
+  #defer(op: number, version: Version, missed: Block): Promise<void> {
     this.#versions.hold(version);
-    const end = (): void => {
-      x.lookupFree(op);
-      this.#versions.release(version);
-    };
-    const miss = {
-      advance: (): boolean => {
-        const isDone = this.#advance(op, copy, version);
-        if (isDone) end();
-        return isDone;
-      },
-      handOver: (): Promise<void> => {
-        const read = this.get(copy, version).then(() => {}, () => {});
-        end();
-        return read;
-      },
-    };
-    const queue = this.#blocks.detectsMisses ? this.missQueue : undefined;
-    return queue?.add(miss) ?? miss.handOver();
+    return new Promise((resolve) => {
+      const onBlock = (block: number): void => {
+        if (block !== 0 && !this.#advance(op, block)) {
+          return this.#blocks.loadLater(neededBlock(this.#core), onBlock);
+        }
+        this.#core.x.lookupFree(op);
+        this.#versions.release(version);
+        resolve();
+      };
+      this.#blocks.loadLater(missed, onBlock);
+    });
   }
 
-  /** Has the device begin the first read that a lookup of a key would wait for. */
+  /** Has the device read the first block into the page cache that a lookup of a key would wait for. */
   hint(key: Uint8Array, version: Version = this.#versions.current): void {
     const op = this.#beginLookup(version.ptr, key);
-    this.#advance(op, key, version);
+    if (!this.#advance(op, 0, false)) this.#blocks.readNeededAhead();
+    this.#core.x.lookupLeaveRow(op);
     this.#core.x.lookupFree(op);
   }
 
-  /** Runs a lookup as far as no read waits; true if it has ended or failed. */
-  #advance(op: number, key: Uint8Array, version: Version): boolean {
+  /**
+   * Runs a lookup as far as no read waits; true if it has ended or failed.
+   *
+   * @param pinned the block that it has asked for, or 0
+   * @param isKept its result is left for the next lookup of the key
+   */
+  #advance(op: number, pinned: number, isKept: boolean = true): boolean {
     const { x } = this.#core;
     try {
-      for (let pinned = 0;;) {
+      for (;;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
-        if (code === FOUND && version === this.#versions.current) {
-          this.#rows.put(version, key, this.#valueOf(op));
+        if (isKept && (code === FOUND || code === TOMBSTONE || code === END)) {
+          x.lookupKeep(op, code);
         }
         if (code !== NEED) return true;
         pinned = this.#blocks.loadNeededCached();
         if (pinned === 0) return false;
       }
     } catch (error) {
-      if (!isReadFailure(error)) throw error;
+      if (!isReadFailure(error) && !(error instanceof RangeError)) throw error;
       return true;
     }
   }
 
   #beginLookup(version: number, key: Uint8Array): number {
-    this.#counters.lookups++;
     return present(
       this.#core.x.lookupNew(version, this.#core.put(key), key.length),
     );

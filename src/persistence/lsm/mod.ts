@@ -28,5 +28,4 @@ export type { TableWorker } from "./table_worker.ts";
 export type { Victim, VictimPolicy } from "./victims.ts";
 export { SwapFile } from "./swap_file.ts";
 export { CURRENT } from "./names.ts";
-export { MissQueue } from "./miss_queue.ts";
 export { StoredPageFiles } from "./page_files.ts";

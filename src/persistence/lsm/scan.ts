@@ -1,12 +1,8 @@
 /** Walks over entries in the order of their keys. */
 
 import { type LsmCore, present } from "../../core/mod.ts";
-import {
-  type BlockFiles,
-  invalidBlock,
-  neededBlock,
-  ReadAhead,
-} from "./block_files.ts";
+import { type BlockFiles, invalidBlock, neededBlock } from "./block_files.ts";
+import { ReadAhead } from "./read_ahead.ts";
 import {
   CORRUPT,
   END,

@@ -11,6 +11,7 @@ export interface LevelFigures {
 }
 
 export interface LsmStatistics extends Readonly<Counters> {
+  readonly lookups: number;
   /** As of now. */
   readonly levels: readonly LevelFigures[];
   readonly fileBytes: number;
@@ -47,7 +48,6 @@ export interface LsmStatistics extends Readonly<Counters> {
 
 /** Events, counted as they happen. */
 export class Counters {
-  lookups = 0;
   found = 0;
   batches = 0;
   /** Keys and values as they were given. */

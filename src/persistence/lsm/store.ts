@@ -40,7 +40,6 @@ import {
 } from "./table_info.ts";
 import type { TableWorker } from "./table_worker.ts";
 import type { Version } from "./versions.ts";
-import type { MissQueue } from "./miss_queue.ts";
 
 /** Dependencies of a store. */
 export interface LsmEnvironment {
@@ -258,8 +257,9 @@ export class LsmStore {
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version = this.#log.versions.current,
     onMiss?: OnMiss,
+    isRepeated?: boolean,
   ): Visited {
-    return this.#lookups.visitNow(key, visit, version, onMiss);
+    return this.#lookups.visitNow(key, visit, version, onMiss, isRepeated);
   }
 
   /** See {@linkcode Lookups.warm}. */
@@ -270,11 +270,6 @@ export class LsmStore {
   /** See {@linkcode Lookups.hint}. */
   hint(key: Uint8Array, version?: Version): void {
     this.#lookups.hint(key, version);
-  }
-
-  /** Lets `warm` poll for its reads, in place of background threads. */
-  pollMisses(queue: MissQueue): void {
-    this.#lookups.missQueue = queue;
   }
 
   /** Whether `visitNow` knows that a read will wait for a device. */
@@ -294,7 +289,7 @@ export class LsmStore {
 
   /** The number of lookups so far. */
   get lookups(): number {
-    return this.#counters.lookups;
+    return this.#core.x.lookupCount();
   }
 
   /** The number of reads from SSTables so far. */
@@ -651,6 +646,7 @@ export class LsmStore {
     return {
       ...this.#counters,
       ...sizesOf(state.levels),
+      lookups: this.lookups,
       isMerging: this.#compactor.isTaskRunning,
       drops: state.drops.length,
       versions: this.#log.versions.count,
@@ -676,7 +672,6 @@ export class LsmStore {
   /** Stops the work in the background and lets the directory go. Scans must be closed. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
-    this.#lookups.missQueue?.handOverAll();
     this.#isClosed = true;
     this.#tables.close();
     await this.#compactor.close();

@@ -29,7 +29,7 @@ import {
   PARSER_TRUSTED as TRUSTED,
 } from "../../core/mod.ts";
 import { Client } from "../../framework/client.ts";
-import { type Context, IMPORT } from "../../framework/context.ts";
+import { type Context, IMPORT, MASTER } from "../../framework/context.ts";
 import type { CommandEntry, CommandTable } from "../../framework/entries.ts";
 import { OUT_OF_MEMORY as NO_MEMORY } from "../../framework/errors.ts";
 import { unwrap } from "../../framework/translation.ts";
@@ -185,7 +185,7 @@ export class Apply implements LogRunner {
     // An EXEC that had to wait has ended meanwhile.
     if (!this.#client.inMulti) this.#openBytes = 0;
     if (this.#parser === 0 || !this.#hasFrame) return "outOfMemory";
-    const { core: { x }, lane } = this.#server;
+    const { core: { x }, engine, lane } = this.#server;
     x.outputSelect(0);
     x.laneInput(this.#parser, ptr, length);
     // The cron, which frees deleted values otherwise, waits for the end of loading.
@@ -195,9 +195,18 @@ export class Apply implements LogRunner {
       const { client } = this;
       const mode = this.#isLive ? lane.modeForMaster : READS | WRITES;
       const isHeld = client.inMulti || this.#isForRedis;
+      const mayWait = this.#context === MASTER && !isHeld;
       const next = this.#resolve(
-        this.#server.core.laneResume(client.db, isHeld ? LOG : LOG | mode),
+        this.#server.core.laneResume(
+          client.db,
+          isHeld ? LOG : LOG | mode,
+          mayWait,
+        ),
       );
+      if (mayWait && next >= 0 && engine.parksForKernel(client, next)) {
+        this.#count(length - lane.left);
+        return "waiting";
+      }
       const taken = length - lane.left;
       const isCommand = next >= 0 || next === UNKNOWN_COMMAND && this.#isLive;
       if (next >= 0) this.#take(next, taken);

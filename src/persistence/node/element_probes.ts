@@ -14,7 +14,7 @@ const NAMES = ["field", "member"];
 /** The index of the first argument after the key. */
 const AFTER_KEY = 2;
 
-/** The arguments that repeat at the end of a command, once for each element. */
+/** The arguments at the end of a command, which it has once for each element. */
 interface Layout {
   readonly step: number;
   /** The indexes among those; -1 if there is no score. */
@@ -27,6 +27,10 @@ const layouts = new WeakMap<CommandSpec, Layout | null>();
 function layoutOf(list: readonly ArgumentSpec[] | undefined): Layout | null {
   const last = list?.at(-1);
   if (last === undefined) return null;
+  const second = list!.at(1);
+  if (second !== undefined && !second.multiple && NAMES.includes(second.name)) {
+    return { step: list!.length - 1, name: 0, score: -1 };
+  }
   if (!last.multiple) return layoutOf(last.arguments);
   const names = (last.arguments ?? [last]).map(({ name }) => name);
   const name = names.findIndex((each) => NAMES.includes(each));
@@ -34,15 +38,29 @@ function layoutOf(list: readonly ArgumentSpec[] | undefined): Layout | null {
   return { step: names.length, name, score: names.indexOf("score") };
 }
 
-/** Reads the pages for the command in the current frame; returns the reads that take time. */
+function cachedLayout(spec: CommandSpec): Layout | null {
+  return layouts.getOrInsertComputed(spec, () => layoutOf(spec.arguments));
+}
+
+/** Whether the command in the current frame names several elements. */
+export function hasManyElements({ x }: Core, spec: CommandSpec): boolean {
+  const count = x.frameCount() - AFTER_KEY;
+  return count > 1 && count >= 2 * (cachedLayout(spec)?.step ?? Infinity);
+}
+
+/**
+ * Reads the pages for the command in the current frame; returns the reads that take time.
+ *
+ * @param isQueued it is part of a transaction, so that no miss at all can abandon it
+ */
 export function probeElements(
   core: Core,
   keys: KeyStore,
   db: number,
   spec: CommandSpec,
+  isQueued: boolean,
 ): Promise<void>[] {
-  if (!layouts.has(spec)) layouts.set(spec, layoutOf(spec.arguments));
-  const layout = layouts.get(spec)!;
+  const layout = cachedLayout(spec);
   if (layout === null) return [];
   const { x } = core;
   const { step, name, score } = layout;
@@ -50,7 +68,15 @@ export function probeElements(
   // An option before the elements may be taken for one, which only costs a read.
   const count = Math.floor((argc - AFTER_KEY) / step);
   // One element has several places only with a score, and options may make some needless.
-  const isWorthIt = count > 1 || score >= 0 && argc === AFTER_KEY + step;
+  const isWorthIt = count > 1 || score >= 0 && argc === AFTER_KEY + step ||
+    isQueued && count > 0;
+  if (isWorthIt && isQueued) {
+    const [ptr, length] = [x.argPtr(1), x.argLength(1)];
+    const head = keys.warm(db, ptr, length);
+    if (head !== undefined) return [head];
+    x.coldDropSurplus();
+    core.tryRead(() => x.find(db, ptr, length));
+  }
   const entry = isWorthIt ? x.pagingProbed(db, 1) : 0;
   if (entry === 0) return [];
   const probe = (): void => {

@@ -52,7 +52,7 @@ import {
 import { Prefetch } from "./prefetch.ts";
 import type { StorageState } from "./storage_state.ts";
 import { WriteThrottle } from "./write_throttle.ts";
-import { MissQueue, StoredPageFiles } from "../lsm/mod.ts";
+import { StoredPageFiles } from "../lsm/mod.ts";
 import { SWAP } from "../lsm/names.ts";
 
 /** Memory that is freed beyond what is wanted, so that not every command has to. */
@@ -190,14 +190,6 @@ export class LsmEngine implements StorageEngine, Engine {
       ...LEVEL_0,
     });
     store.followMerges((done) => server.trace.follow("compaction", done));
-    if (environment.files.missesStartReads) {
-      store.pollMisses(
-        new MissQueue(
-          server.afterWaitingEvents,
-          () => server.clock.monotonicMs(),
-        ),
-      );
-    }
     const { core, keyspace, json, log } = server;
     logProblems(store, log, storage.repair);
     const { files } = environment;
@@ -297,6 +289,15 @@ export class LsmEngine implements StorageEngine, Engine {
 
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
     return this.prefetch.afterMiss(client, entry);
+  }
+
+  parksForKernel(client: Client, id: number): boolean {
+    return this.prefetch.pipelines.parksForKernel(client, id);
+  }
+
+  parksForStream(client: Client, ptr: number, length: number): boolean {
+    const { isOn, pipelines } = this.prefetch;
+    return isOn && pipelines.parksForStream(client, ptr, length);
   }
 
   #budget(): Budget {

@@ -6,13 +6,15 @@
  */
 
 import type { Client } from "../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+import { databaseBehind } from "../../framework/database_positions.ts";
 import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
+import { someCommand } from "../../server/execution/queued_commands.ts";
 import type { Server } from "../../server/server.ts";
 import type { KeyStore } from "../mod.ts";
 import { probeElements } from "./element_probes.ts";
-import { firstArguments } from "./pipeline_keys.ts";
+import { allOf, hasOneKey, PipelineReads } from "./pipeline_reads.ts";
 
 /** Slow reads since the last look, from which reading ahead is worth it. */
 const SLOW_READS_MIN = 4;
@@ -23,36 +25,37 @@ const SLOW_READS_MIN = 4;
 const SLOW_SHARE_MIN = 1 / 32;
 /** How long it goes on, before reading at once is tried again. */
 const AHEAD_MS = 1000;
-/** Commands behind a waiting one whose keys are read together with its own. */
-const PIPELINE_COMMANDS_MAX = 32;
+/** The results of more keys might not be kept until the command runs, so those go to the page cache. */
+const AWAITED_KEYS_MAX = 512;
 
 /** Waits for the pages of a command's elements: one for each level of a few trees. */
 const ROUNDS_MAX = 8;
 
-function allOf(reads: readonly Promise<unknown>[]): Promise<unknown> {
-  return reads.length === 1 ? reads[0] : Promise.all(reads);
-}
-
 /** Decides when keys are prefetched, and starts the reads. */
 export class Prefetch {
+  readonly pipelines: PipelineReads;
   readonly #server: Server;
   readonly #keys: KeyStore;
   /** Clients whose command has waited for its keys, and how often since then for pages. */
   readonly #rounds = new WeakMap<Client, number>();
-  /** The reads for the commands that a client has queued in a transaction. */
-  readonly #queued = new WeakMap<Client, Promise<unknown>>();
   /** The counters at the last run of the cron. */
   #seen = { reads: 0, slow: 0, blocks: 0, misses: 0 };
   /** The count of fetched pages at the last two runs of the cron. */
   #pageFetches: readonly [earlier: number, later: number] = [0, 0];
   #untilMs = 0;
-  waits = 0;
+  #waits = 0;
   /** Whether kernels must not run, because their fetches would block unnoticed. The cron sets it. */
   closesLane = false;
 
   constructor(server: Server, keys: KeyStore) {
     this.#server = server;
     this.#keys = keys;
+    this.pipelines = new PipelineReads(server, keys);
+  }
+
+  /** How often a client has been parked for reads. */
+  get waits(): number {
+    return this.#waits + this.pipelines.waits;
   }
 
   /** Whether fetches have lately waited for the disk. */
@@ -63,10 +66,15 @@ export class Prefetch {
 
   /**
    * Whether `before` has work. Elements are probed as soon as pages come from files,
-   * because a first miss in the midst of a command's changes would block.
+   * because a first miss in the midst of a command's changes would block. So would
+   * any miss in a transaction.
    */
-  get isWanted(): boolean {
-    return this.isOn || this.#keys.pages.fetches !== this.#pageFetches[0];
+  #isWanted(client: Client, { traits }: CommandEntry): boolean {
+    const { pages, store } = this.#keys;
+    if (this.isOn || pages.fetches !== this.#pageFetches[0]) return true;
+    if (!traits.runsQueue || !store.detectsMisses) return false;
+    const { x } = this.#server.core;
+    return x.coldKeys(client.db) > 0 || x.pagedNextId() > 1;
   }
 
   /** To be called by the cron. */
@@ -75,6 +83,7 @@ export class Prefetch {
     this.#pageFetches = [this.#pageFetches[1], this.#keys.pages.fetches];
     if (this.#wasDiskSlow()) this.#untilMs = nowMs + AHEAD_MS;
     else if (nowMs > this.#untilMs) this.#untilMs = 0;
+    this.#server.core.x.laneExpectMisses(this.#untilMs !== 0);
     this.closesLane = this.#untilMs !== 0 && !this.#keys.store.detectsMisses;
     if (this.closesLane || closedLane) this.#server.updateAdmission();
   }
@@ -101,6 +110,7 @@ export class Prefetch {
    * time: the command is to wait for it.
    */
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
+    if (!this.#isWanted(client, entry)) return undefined;
     const missed = this.#keys.deferred.take();
     // Its kernel has missed, and so would its handler.
     if (missed !== undefined && hasKeys(entry.spec)) {
@@ -108,35 +118,26 @@ export class Prefetch {
     }
     const round = this.#rounds.get(client);
     if (round !== undefined) return this.#nextRound(client, entry, round + 1);
-    if (!this.isOn) return this.#nextRound(client, entry, 0);
-    const reads: Promise<unknown>[] = this.#read(client, entry);
-    const queued = this.#queued.get(client);
-    if (queued !== undefined) reads.push(queued);
-    this.#queued.delete(client);
-    if (reads.length === 0) return undefined;
-    return this.#waitFor(client, reads);
+    const reads = this.isOn || entry.traits.runsQueue
+      ? this.#readKeys(client, entry)
+      : [];
+    if (reads.length === 0) return this.#nextRound(client, entry, 0);
+    return this.#waitFor(client, entry, reads);
   }
 
   /** Probes a command's elements, again after a wait: the pages that were read lead to others. */
   #nextRound(
     client: Client,
-    { spec }: CommandEntry,
+    entry: CommandEntry,
     round: number,
   ): Promise<unknown> | undefined {
     this.#rounds.delete(client);
     if (round === ROUNDS_MAX) return undefined;
-    const reads = probeElements(this.#server.core, this.#keys, client.db, spec);
+    const reads = this.#probe(client, entry);
     if (reads.length === 0) return undefined;
     this.#rounds.set(client, round);
-    this.waits++;
+    this.#waits++;
     return allOf(reads);
-  }
-
-  /** Begins to read the keys of a command that is being queued in a transaction. */
-  beforeQueuing(client: Client, entry: CommandEntry): void {
-    const reads = this.#read(client, entry);
-    if (reads.length === 0) return;
-    this.#queued.set(client, Promise.all([this.#queued.get(client), ...reads]));
   }
 
   /** Reads what the command in the current frame missed when it threw `FetchWouldBlock`. */
@@ -151,42 +152,67 @@ export class Prefetch {
     entry: CommandEntry,
     missed: Promise<void>,
   ): Promise<unknown> {
-    const hasOneKey = entry.firstKey === entry.lastKey &&
-      (entry.flagBits & FLAG_BITS.movablekeys) === 0;
-    const others = hasOneKey ? [] : this.#read(client, entry);
-    return this.#waitFor(client, [missed, ...others]);
+    const others = hasOneKey(entry) ? [] : this.#readKeys(client, entry);
+    return this.#waitFor(client, entry, [missed, ...others]);
   }
 
   /** Adds the reads for the rest of the client's pipeline. */
   #waitFor(
     client: Client,
+    entry: CommandEntry,
     reads: Promise<unknown>[],
   ): Promise<unknown> {
-    const { core, lane: { position, left } } = this.#server;
-    const query = core.view(position, left);
-    for (const key of firstArguments(query, PIPELINE_COMMANDS_MAX)) {
-      const read = this.#keys.warm(client.db, position + key.start, key.length);
-      if (read !== undefined && read !== reads.at(-1)) reads.push(read);
-    }
-    this.waits++;
+    const { position, left } = this.#server.lane;
+    this.pipelines.addFollowing(reads, client, entry, position, left);
+    this.#waits++;
     this.#rounds.set(client, 0);
     return allOf(reads);
   }
 
-  /** Begins to read the keys that a command declares, and the pages of its elements. */
-  #read(client: Client, entry: CommandEntry): Promise<void>[] {
+  /** Visits the command in the current frame, or each that it runs from the client's queue. */
+  #eachCommand(
+    client: Client,
+    outer: CommandEntry,
+    visit: (entry: CommandEntry, db: number) => void,
+  ): void {
+    let { db } = client;
+    someCommand(this.#server.core, client, outer, (entry) => {
+      if (hasKeys(entry.spec)) visit(entry, db);
+      else if (entry !== outer) {
+        db = databaseBehind({ queueDb: db }, entry, this.#server) ?? db;
+      }
+      return false;
+    });
+  }
+
+  /** Begins to read the keys that a command declares. */
+  #readKeys(client: Client, outer: CommandEntry): Promise<unknown>[] {
+    const { core, core: { x } } = this.#server;
+    const keys = this.#keys;
+    const reads: Promise<unknown>[] = [];
+    let count = 0;
+    this.#eachCommand(client, outer, ({ spec }, db) => {
+      for (const { index } of getKeys(spec, new FrameArguments(core, 0))) {
+        const [ptr, length] = [x.argPtr(index), x.argLength(index)];
+        // Where no misses are detected, every read goes through the page cache.
+        const read = ++count > AWAITED_KEYS_MAX && keys.store.detectsMisses
+          ? keys.hint(db, ptr, length)
+          : keys.warm(db, ptr, length);
+        if (read !== undefined) reads.push(read);
+      }
+    });
+    return reads;
+  }
+
+  /** Begins to read the pages of a command's elements. */
+  #probe(client: Client, outer: CommandEntry): Promise<unknown>[] {
     const { core } = this.#server;
-    if (!hasKeys(entry.spec)) return [];
-    const { x } = core;
-    const reads = probeElements(core, this.#keys, client.db, entry.spec);
-    for (const { index } of getKeys(entry.spec, new FrameArguments(core, 0))) {
-      const read = this.#keys.warm(
-        client.db,
-        x.argPtr(index),
-        x.argLength(index),
-      );
-      if (read !== undefined) reads.push(read);
-    }
+    const reads: Promise<unknown>[] = [];
+    this.#eachCommand(client, outer, (entry, db) => {
+      const isQueued = entry !== outer;
+      if (reads.length >= AWAITED_KEYS_MAX) return;
+      reads.push(...probeElements(core, this.#keys, db, entry.spec, isQueued));
+    });
     return reads;
   }
 }

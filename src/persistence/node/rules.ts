@@ -232,17 +232,8 @@ export function engineRules(
       name: "keys on disk",
       phase: "reads",
       isInForce: hasEngine,
-      client: (client, entry) => {
-        const { prefetch } = storage.engine!;
-        if (client.queues(entry) && prefetch.isOn) {
-          prefetch.beforeQueuing(client, entry);
-        }
-        return undefined;
-      },
       load: (client, entry) => {
-        const { prefetch } = storage.engine!;
-        if (!prefetch.isWanted) return undefined;
-        const reads = prefetch.before(client, entry);
+        const reads = storage.engine!.prefetch.before(client, entry);
         return reads === undefined ? undefined : until("disk", reads);
       },
     },

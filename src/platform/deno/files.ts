@@ -2,7 +2,6 @@
 
 import fs from "node:fs";
 import type {
-  CachedRead,
   DirectoryWatch,
   DirectWrite,
   Files,
@@ -18,6 +17,7 @@ import { type Bind, LockSocket } from "../_lock_socket.ts";
 import { PathOperations } from "../_path_operations.ts";
 import { AppendFile, type Descriptor } from "../append_file.ts";
 import { followLink, standardFile } from "../standard_streams.ts";
+import { type DeviceCalls, DeviceFile } from "./_device_file.ts";
 
 function toFileStat(info: Deno.FileInfo): FileStat {
   return {
@@ -142,15 +142,13 @@ class BusyFile extends DenoFile {
 
 /** The real file system. */
 export class DenoFiles extends PathOperations implements Files {
-  readonly missesStartReads: boolean;
-  readonly #cachedRead: CachedRead | undefined;
+  readonly #deviceCalls: DeviceCalls | undefined;
   readonly #directWrite: DirectWrite | undefined;
 
-  constructor(cachedRead?: CachedRead, directWrite?: DirectWrite) {
+  constructor(deviceCalls?: DeviceCalls, directWrite?: DirectWrite) {
     super();
     this.#directWrite = directWrite;
-    this.#cachedRead = cachedRead;
-    this.missesStartReads = cachedRead !== undefined;
+    this.#deviceCalls = deviceCalls;
   }
 
   protected at(path: string): string {
@@ -175,7 +173,8 @@ export class DenoFiles extends PathOperations implements Files {
   }
 
   openPositioned(path: string): PositionedFile {
-    return new DescriptorFile(path, "r", undefined, this.#cachedRead);
+    const calls = this.#deviceCalls;
+    return calls ? new DeviceFile(path, calls) : new DescriptorFile(path, "r");
   }
 
   /** `fs.watch` of Deno would report a failure only later. */

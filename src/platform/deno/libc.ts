@@ -7,12 +7,11 @@
  * imports it, and before any other module.
  */
 
-import type {
-  CachedRead,
-  DirectWrite,
-  ReleasePages,
-} from "../../base/interfaces.ts";
+import type { DirectWrite, ReleasePages } from "../../base/interfaces.ts";
 import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
+import type { DeviceCalls } from "./_device_file.ts";
+import { DIRECT_READ_SYMBOLS, DirectReads } from "./_direct_reads.ts";
+import { bindPageCache, PAGE_CACHE_SYMBOLS } from "./_page_cache.ts";
 import {
   pointerTo,
   sizeOf,
@@ -22,15 +21,6 @@ import {
 
 /** The library that the runtime has already loaded. A permission scoped to it would make this a relative path. */
 const LIBRARY = "libc.so.6";
-/** The flag with which `preadv2` fails instead of waiting for a device. */
-const RWF_NOWAIT = 8;
-/** The advice with which a read brings no more than its own bytes into the page cache. */
-const POSIX_FADV_RANDOM = 1;
-/** The advice with which the kernel starts to read a range. */
-const POSIX_FADV_WILLNEED = 3;
-/** A miss that begins this close behind the last is sequential, and so many bytes are read ahead. */
-const SEQUENTIAL_GAP_BYTES = 16 * 1024;
-const READAHEAD_BYTES = 256 * 1024;
 const BUFFER_BYTES = 64 * 1024;
 /** The advice with which `madvise` frees pages at once. */
 const MADV_DONTNEED = 4;
@@ -52,12 +42,9 @@ const THIS_THREAD = 0;
 
 const SYMBOLS = {
   ...SOCKET_SYMBOLS,
-  preadv2: {
-    parameters: ["i32", "buffer", "i32", "i64", "i32"],
-    result: "i32",
-  },
+  ...PAGE_CACHE_SYMBOLS,
+  ...DIRECT_READ_SYMBOLS,
   write: { parameters: ["i32", "pointer", "usize"], result: "i32" },
-  posix_fadvise: { parameters: ["i32", "i64", "i64", "i32"], result: "i32" },
   madvise: { parameters: ["buffer", "usize", "i32"], result: "i32" },
   malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
   clock_gettime: { parameters: ["i32", "pointer"], result: "i32" },
@@ -70,7 +57,7 @@ type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
 
 /** The bound calls; absent where they are not available. */
 interface SystemCalls {
-  readonly cachedRead?: CachedRead;
+  readonly deviceCalls?: DeviceCalls;
   readonly directWrite?: DirectWrite;
   readonly monotonicMs?: () => number;
   readonly unixMs?: () => number;
@@ -79,56 +66,6 @@ interface SystemCalls {
   readonly trimMalloc?: () => void;
   readonly favorThroughput?: FavorThroughput;
   readonly socketCalls?: SocketCalls;
-}
-
-/** The kernel writes only to a private buffer, whose address is taken here, once. */
-function bindCachedRead({ posix_fadvise, preadv2 }: Symbols): CachedRead {
-  const buffer = new Uint8Array(BUFFER_BYTES);
-  // A little-endian `struct iovec`: u64 address, u64 length.
-  const vector = new Uint32Array(4);
-  new BigUint64Array(vector.buffer)[0] = Deno.UnsafePointer.value(
-    Deno.UnsafePointer.of(buffer),
-  );
-  const read = (
-    descriptor: number,
-    bytes: Uint8Array,
-    offset: number,
-  ): boolean => {
-    for (let done = 0; done < bytes.length;) {
-      vector[2] = Math.min(bytes.length - done, BUFFER_BYTES);
-      // The runtime also takes a number, but V8 would deoptimize this function for it again and again.
-      const count = preadv2(
-        descriptor,
-        vector,
-        1,
-        BigInt(offset + done),
-        RWF_NOWAIT,
-      );
-      if (count <= 0) return false;
-      bytes.set(buffer.subarray(0, count), done);
-      done += count;
-    }
-    return true;
-  };
-  return (descriptor) => {
-    posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_RANDOM);
-    let requestedEnd = -Infinity;
-    return (bytes, offset) => {
-      if (read(descriptor, bytes, offset)) return true;
-      const end = offset + bytes.length;
-      const isOnItsWay = end <= requestedEnd &&
-        end > requestedEnd - READAHEAD_BYTES;
-      if (isOnItsWay) return false;
-      const isSequential = end > requestedEnd &&
-        offset <= requestedEnd + SEQUENTIAL_GAP_BYTES;
-      requestedEnd = isSequential ? end + READAHEAD_BYTES : end;
-      if (isSequential) {
-        const length = BigInt(READAHEAD_BYTES);
-        posix_fadvise(descriptor, BigInt(end), length, POSIX_FADV_WILLNEED);
-      }
-      return false;
-    };
-  };
 }
 
 /** The kernel reads only a private buffer. Longer writes are left to the runtime. */
@@ -214,7 +151,10 @@ function bindAndRevoke(): SystemCalls {
     const { symbols } = Deno.dlopen(LIBRARY, SYMBOLS);
     const monotonicMs = bindMonotonicMs(symbols);
     return {
-      cachedRead: bindCachedRead(symbols),
+      deviceCalls: {
+        openCached: bindPageCache(symbols),
+        directReads: new DirectReads(symbols),
+      },
       directWrite: bindDirectWrite(symbols),
       monotonicMs,
       unixMs: bindUnixMs(symbols),
@@ -233,7 +173,7 @@ function bindAndRevoke(): SystemCalls {
 }
 
 export const {
-  cachedRead,
+  deviceCalls,
   directWrite,
   monotonicMs,
   unixMs,

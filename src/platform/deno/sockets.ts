@@ -1,6 +1,7 @@
 /** The choice between the reactor and the runtime's streams. */
 
 import type { EventLoop } from "../../base/platform.ts";
+import type { DirectReads } from "./_direct_reads.ts";
 import { runtimeCore, TESTED_VERSION } from "./_runtime_core.ts";
 import type { SocketCalls } from "./_socket_calls.ts";
 import { DenoNetwork } from "./network.ts";
@@ -10,8 +11,10 @@ import { Reactor } from "./reactor/mod.ts";
 export async function openReactor(
   calls: SocketCalls | undefined,
   hasBell: boolean,
+  directReads?: DirectReads,
 ): Promise<EventLoop | undefined> {
   const reactor = calls && await Reactor.open(calls, hasBell);
+  if (directReads !== undefined) directReads.loop = reactor;
   return reactor && {
     network: new DenoNetwork(reactor),
     afterWaitingEvents: reactor.afterWaitingEvents,

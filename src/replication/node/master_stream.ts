@@ -281,12 +281,13 @@ export class MasterStream {
 
   /** False if the time was up. */
   #execute(): boolean {
-    const { clock } = this.#server;
+    const { clock, engine } = this.#server;
     const query = this.#query;
     let stepBytes = STREAM_STEP_BYTES;
     this.#passOn(0, 0);
     while (query.isReady) {
       const length = Math.min(query.length, Math.max(query.needed, stepBytes));
+      if (engine.parksForStream(this.#client!, query.ptr, length)) return true;
       const outcome = this.#step(length);
       if (outcome !== "more") return outcome === "stopped";
       if (this.#apply.taken > 0) stepBytes = STREAM_STEP_BYTES;

@@ -244,9 +244,14 @@ export class ScriptCaller implements ScriptHost {
   #escapes(refusal: string): boolean {
     const isEscape = refusal === SCRIPT_SPANS || refusal === SCRIPT_LOCKED;
     if (!isEscape || !this.state.mayEscape) return false;
-    this.escape = refusal;
-    spend(Infinity);
+    this.escapeFor(refusal);
     return true;
+  }
+
+  /** Ends the script as soon as it asks whether it may go on. */
+  escapeFor(reason: string): void {
+    this.escape = reason;
+    spend(Infinity);
   }
 
   /** The command in the frame; undefined if there is none. */

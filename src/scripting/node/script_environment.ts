@@ -6,12 +6,20 @@ import { SCRIPTING_OPTIONS } from "../options.ts";
 
 const LEVELS = ["debug", "verbose", "notice", "warning"] as const;
 
-export function scriptEnvironment(server: Server): ScriptEnvironment {
+/** @param mayLog asked before each line of `redis.log` */
+export function scriptEnvironment(
+  server: Server,
+  mayLog: () => boolean,
+): ScriptEnvironment {
   const { core, config, log } = server;
   return {
     core,
     hasDeprecated: config.of(SCRIPTING_OPTIONS).values.luaEnableDeprecatedApi,
-    log: (level, text) => log.scripting.log(LEVELS[level], text),
+    log: (level, text) => {
+      if (log.scripting.isOn(LEVELS[level]) && mayLog()) {
+        log.scripting.log(LEVELS[level], text);
+      }
+    },
     logLevel: () => LEVELS.findIndex((level) => log.scripting.isOn(level)),
     monotonicMs: () => server.clock.monotonicMs(),
     cpuSeconds: () => {

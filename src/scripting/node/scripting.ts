@@ -49,6 +49,7 @@ import {
 import { scriptEnvironment } from "./script_environment.ts";
 import { flagsOfScript } from "./script_flags.ts";
 import { HeapUse, ScriptHeap } from "./script_heap.ts";
+import { SCRIPT_MISSED, ScriptMisses } from "./script_misses.ts";
 import { ScriptTimes } from "./script_times.ts";
 import { ScriptUndo } from "./script_undo.ts";
 import { Suspension } from "../../server/execution/suspension.ts";
@@ -83,6 +84,7 @@ export class Scripting implements ScriptRunner {
   readonly #machineParts: MachineParts;
   readonly #caller: ScriptCaller;
   readonly #undo: ScriptUndo;
+  readonly #misses: ScriptMisses;
   readonly #writer: ArgumentWriter;
   readonly #heap: ScriptHeap;
   #results: ResultWriter | undefined = undefined;
@@ -99,7 +101,7 @@ export class Scripting implements ScriptRunner {
     this.times = new ScriptTimes((naming) => this.#named(naming));
     this.#writer = new ArgumentWriter(core);
     this.#machineParts = {
-      environment: scriptEnvironment(server),
+      environment: scriptEnvironment(server, () => this.#misses.mayLog()),
       writer: this.#writer,
       reader: new ReplyReader(core),
     };
@@ -107,6 +109,7 @@ export class Scripting implements ScriptRunner {
     this.#caller = new ScriptCaller(server);
     this.#caller.interrupt = (isYieldable) => this.#interrupt(isYieldable);
     this.#undo = new ScriptUndo(server);
+    this.#misses = new ScriptMisses(server, this.#caller);
     this.#heap = new ScriptHeap(
       server.process,
       server.heapRoom,
@@ -233,6 +236,7 @@ export class Scripting implements ScriptRunner {
       return call.reply.error("ERR commands are nested too deeply");
     }
     this.#run = run;
+    this.#misses.begin(call, run);
     this.#heap.use.isBounded = !call.isReplay;
     setHeapGauge(this.#heapGauge);
     this.#enter();
@@ -313,6 +317,7 @@ export class Scripting implements ScriptRunner {
   }
 
   #interpret(call: Call, script: Runnable, given: ScriptArguments): Outcome {
+    if (this.#misses.isAllowed) this.#caller.beginTrial();
     return call.nested(() =>
       this.#machineOf(script).interpret(this.#caller, script, given)
     );
@@ -391,6 +396,8 @@ export class Scripting implements ScriptRunner {
 
   /** Lua has returned: the script has ended, or gives way. The script's frame is the current one. */
   #leave(call: Call, run: Run, outcome: Outcome, output: number): void {
+    this.#misses.end();
+    if (this.#caller.escape === SCRIPT_MISSED) this.#caller.takeBack();
     this.#caller.leave(output, run.protocol);
     // While the script was suspended it was the call of others.
     call.become(run.client, run.entry);
@@ -408,6 +415,10 @@ export class Scripting implements ScriptRunner {
     this.#server.state.isScriptBusy = false;
     if (escape !== undefined) {
       this.#undo.takeBack();
+      if (escape === SCRIPT_MISSED) {
+        const { abandonment } = this.#server.executor.invoker;
+        return abandonment.postpone(run.client, run.entry);
+      }
       return this.#server.cluster!.forwarding.takeEscaped(
         run.client,
         run.entry,

@@ -394,8 +394,12 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     const { executor } = parts;
     for (let next = first; next !== NEED_MORE; next = this.#next()) {
-      if (next >= 0) executor.process(client, next);
-      else if (next === NOTED) executor.afterKernel(client);
+      if (next >= 0) {
+        const { engine } = executor.call.services;
+        if (!engine.parksForKernel(client, next)) {
+          executor.process(client, next);
+        }
+      } else if (next === NOTED) executor.afterKernel(client);
       else if (next === TRANSACTION) {
         const mode = parts.lane.modeFor(client, this.#turnBytes);
         executor.runTransaction(client, mode);

@@ -19,10 +19,12 @@ const LEAVING = 16;
 const STORE_FILES = 16;
 /** Tables that the thread for tables reads (src/persistence/lsm/local_tables.ts). */
 const WORKER_TABLES = 32;
-/** Tables that look-ups keep open: a share of all, as opening one again is cheap. */
-const TABLES_SHARE = 1 / 8;
-const TABLES_MIN = 8;
-const TABLES_MAX = 512;
+/** Tables that look-ups keep open: a share of all descriptors. */
+const TABLES_SHARE = 1 / 16;
+const TABLES_MIN = 4;
+const TABLES_MAX = 8192;
+/** Such a table is open for reads through the page cache, and for those past it. */
+const TABLE_FILES = 2;
 
 /** Tables of the LSM store that look-ups may keep open where a process may have `limit` files. */
 export function openTablesMax(limit: number): number {
@@ -44,7 +46,8 @@ function reservedDescriptors(
     httpPorts.length * HTTP_CONNECTIONS_MAX +
     (ioThreads > 1 ? ioThreads * IO_THREAD : 0);
   return storageEngine === "lsm"
-    ? reserved + STORE_FILES + WORKER_TABLES + openTablesMax(limit)
+    ? reserved + STORE_FILES + WORKER_TABLES +
+      TABLE_FILES * openTablesMax(limit)
     : reserved;
 }
 

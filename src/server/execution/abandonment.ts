@@ -59,11 +59,15 @@ export class Abandonment {
     const hasNotified = keyspace.isHeard("keymiss") &&
       x.missesCount() !== this.#misses;
     return !hasChanged && !hasNotified &&
-      this.#attemptsOf(this.#client!) < ATTEMPTS_MAX &&
-      this.#services.engine.lookups - this.#lookups <=
-        LOOKUPS_MAX &&
+      this.mayRepeat(this.#client!, this.#lookups) &&
       (x.outputWritten() >>> 0) - this.#replyStart <= REPLY_BYTES_MAX;
   };
+
+  /** Whether a command that began at this count of the engine's lookups is worth another attempt. */
+  mayRepeat(client: Client, lookups: number): boolean {
+    return this.#attemptsOf(client) < ATTEMPTS_MAX &&
+      this.#services.engine.lookups - lookups <= LOOKUPS_MAX;
+  }
 
   #attemptsOf(client: Client): number {
     const attempts = this.#attempts.get(client);
@@ -71,9 +75,14 @@ export class Abandonment {
   }
 
   /** Postpones the command in the current frame, which has thrown `FetchWouldBlock`. */
+  abandon(client: Client, entry: CommandEntry): void {
+    this.#services.core.x.lookupsSet(this.#hits, this.#misses);
+    this.postpone(client, entry);
+  }
+
+  /** Postpones the command in the current frame, of whose attempt nothing is left. */
   postpone(client: Client, entry: CommandEntry): void {
     const { executor, engine } = this.#services;
-    this.#services.core.x.lookupsSet(this.#hits, this.#misses);
     this.#attempts.set(client, {
       command: client.commandsProcessed,
       count: this.#attemptsOf(client) + 1,

@@ -103,6 +103,7 @@ function isRepeatable(entry: CommandEntry): boolean {
 export class Invoker {
   /** Counts the commands that failed for lack of memory or code, or an unreadable store. */
   resourceFailures = 0;
+  readonly abandonment: Abandonment;
   /** Counts those that failed for lack of memory. */
   #memoryFailures = 0;
   /** The length of the output at which the running transaction began. */
@@ -110,7 +111,6 @@ export class Invoker {
   readonly #heapPressure: HeapPressure;
   readonly #services: Services;
   readonly #savepoint: Savepoint;
-  readonly #abandonment: Abandonment;
   /** By command id: 1 for commands that a fetch may abandon. */
   readonly #isRepeatable: Uint8Array;
 
@@ -122,7 +122,7 @@ export class Invoker {
     this.#services = services;
     this.#heapPressure = heapPressure;
     this.#savepoint = new Savepoint(services, outcomes);
-    this.#abandonment = new Abandonment(services);
+    this.abandonment = new Abandonment(services);
     this.#isRepeatable = Uint8Array.from(
       services.table.entries,
       (entry) => isRepeatable(entry) ? 1 : 0,
@@ -206,9 +206,13 @@ export class Invoker {
       }
       failure = new Error(errors.REPLY_TOO_LARGE);
     }
-    if (failure !== undefined && failure instanceof FetchWouldBlock) {
+    // A script gets an error, and is then abandoned as a whole.
+    if (
+      failure !== undefined && failure instanceof FetchWouldBlock &&
+      !call.client.isScript
+    ) {
       if (output !== 0) x.outputTruncate(output, mark);
-      return this.#abandonment.postpone(call.client, entry);
+      return this.abandonment.abandon(call.client, entry);
     }
     const hasChanged = x.dirtyCount() !== dirty;
     // A script that failed for a command's lack of memory has been rolled back.
@@ -293,9 +297,12 @@ export class Invoker {
       : undefined;
     if (hasSavepoint) this.#savepoint.set();
     if (backing !== HEAP) x.pagedWorkBegin();
-    const mayAbandon = (backing & DISK) !== 0 && isRepeatable &&
-      call.context.kind === "request";
-    if (mayAbandon) this.#abandonment.allow(client, dirty, hasSavepoint);
+    const mayAbandon = (backing & DISK) !== 0 && isRepeatable;
+    if (mayAbandon && call.context.kind === "request") {
+      this.abandonment.allow(client, dirty, hasSavepoint);
+    } else if (mayAbandon && client.isScript) {
+      core.isAbandonable = core.isScriptAbandonable;
+    }
     const mayRefuse = isRepeatable && !call.isReplay;
     x.surplusBegin(mayRefuse, holdsOneKey);
     let failure = this.#run(call, entry, handler);

@@ -5,14 +5,14 @@ import { temporaryDirectory } from "../../_support/temporary.ts";
 
 const SOURCE = new URL("../../../src/platform/deno/", import.meta.url);
 const PROGRAM = `
-  import { cachedRead } from "${SOURCE}libc.ts";
+  import { deviceCalls } from "${SOURCE}libc.ts";
   import { DenoFiles } from "${SOURCE}files.ts";
   const data = Uint8Array.from({ length: 200_000 }, (_, i) => i % 251);
   Deno.writeFileSync("file", data);
-  const { readCachedAt } = new DenoFiles(cachedRead).openPositioned("file");
+  const file = new DenoFiles(deviceCalls).openPositioned("file");
   const read = (offset: number, length: number) => {
     const guarded = new Uint8Array(length + 2).fill(255);
-    const isRead = readCachedAt?.(guarded.subarray(1, -1), offset);
+    const isRead = file.readCachedAt?.(guarded.subarray(1, -1), offset);
     const expected = [255, ...data.subarray(offset, offset + length), 255];
     if (isRead && guarded.join() !== expected.join()) throw new Error("wrong bytes");
     return isRead;
@@ -144,6 +144,12 @@ Deno.test("only the start of I/O threads precedes the revocation of FFI, in any 
   );
   assert.deepEqual(importsOf("early_threads.ts"), ["./program_files.ts"]);
   assert.deepEqual(importsOf("program_files.ts"), []);
-  assert.deepEqual(importsOf("libc.ts"), ["./_socket_calls.ts"]);
+  assert.deepEqual(importsOf("libc.ts"), [
+    "./_direct_reads.ts",
+    "./_page_cache.ts",
+    "./_socket_calls.ts",
+  ]);
+  assert.deepEqual(importsOf("_direct_reads.ts"), ["./_socket_calls.ts"]);
+  assert.deepEqual(importsOf("_page_cache.ts"), ["./_socket_calls.ts"]);
   assert.deepEqual(importsOf("_socket_calls.ts"), []);
 });

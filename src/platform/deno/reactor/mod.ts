@@ -14,6 +14,7 @@ import { defer, deferTo } from "../../../base/defer.ts";
 import { setImmediate } from "node:timers";
 import type { SetTimer } from "../../../base/platform.ts";
 import { type EndNames, namesOf } from "../_conn_stream.ts";
+import type { ReadLoop } from "../_direct_reads.ts";
 import { runtimeCore } from "../_runtime_core.ts";
 import { takeRuntimeIo, watchRuntimeIo } from "../_runtime_io.ts";
 import {
@@ -58,7 +59,7 @@ const STALE_TIMER_MS = 2;
 const FOREVER = -1;
 
 /** An epoll loop that serves this thread's sockets and timers, and lends the thread to the runtime when that has work. */
-export class Reactor implements StreamHost, AcceptorHost {
+export class Reactor implements StreamHost, AcceptorHost, ReadLoop {
   readonly calls: SocketCalls;
   readonly set: number;
   readonly outgoing: Outgoing = new Outgoing(() => {
@@ -78,6 +79,8 @@ export class Reactor implements StreamHost, AcceptorHost {
   /** By descriptor. */
   readonly #streams: (ReactorStream | undefined)[] = [];
   readonly #acceptors = new Map<number, Acceptor>();
+  /** The callbacks of `listen`. */
+  readonly #listeners = new Map<number, () => void>();
   /** By event of this round, whether it is a link's. A stream may become one between the passes. */
   readonly #isLinkEvent = new Uint8Array(EVENTS_MAX);
   /** Callbacks of `afterWaitingEvents`. */
@@ -179,6 +182,15 @@ export class Reactor implements StreamHost, AcceptorHost {
     if (conn === undefined) return this.calls.close(socket);
     this.#descriptors.giveBack(socket);
     conn.close();
+  }
+
+  defer(callback: () => void): void {
+    defer(callback);
+  }
+
+  listen(descriptor: number, onSignal: () => void): boolean {
+    this.#listeners.set(descriptor, onSignal);
+    return this.calls.watch(this.set, descriptor, 0, EPOLLIN | EPOLLET);
   }
 
   /** Calls back after the reactor's and the runtime's waiting events have had their turn. */
@@ -328,7 +340,7 @@ export class Reactor implements StreamHost, AcceptorHost {
     if (hadLinks) this.#isSaturated = false;
     const hadEvents = this.#dispatch(count, false) || hadLinks;
     // Last, because a new socket may get the descriptor of one that has events in this round.
-    return this.#hasOtherEvents && this.#accept(count) || hadEvents;
+    return this.#hasOtherEvents && this.#dispatchOthers(count) || hadEvents;
   }
 
   /** A saturated slice does not wait: its first round without events ends the saturation. */
@@ -360,12 +372,20 @@ export class Reactor implements StreamHost, AcceptorHost {
       this.#timers.nextMs >= untilMs;
   }
 
-  #accept(count: number): boolean {
+  /** Handles the events of acceptors and listeners; true if there were any. */
+  #dispatchOthers(count: number): boolean {
     let hadEvents = false;
     for (let i = 0; i < count; i++) {
-      const acceptor = this.#acceptors.get(this.calls.descriptorAt(i));
+      const descriptor = this.calls.descriptorAt(i);
+      if (this.#streams[descriptor] !== undefined) continue;
+      const acceptor = this.#acceptors.get(descriptor);
       acceptor?.onReady(count === 1);
-      hadEvents ||= acceptor !== undefined;
+      const onSignal = this.#listeners.get(descriptor);
+      if (onSignal !== undefined) {
+        onSignal();
+        this.settle();
+      }
+      hadEvents ||= acceptor !== undefined || onSignal !== undefined;
     }
     return hadEvents;
   }

@@ -1,7 +1,6 @@
 /** Fetches that miss the page cache, where the file system reports that. */
 
 import { strict as assert } from "node:assert";
-import { MissQueue } from "../../../../src/persistence/lsm/mod.ts";
 import { firstArguments } from "../../../../src/persistence/node/pipeline_keys.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { openEngine } from "../../commands/lsm_harness.ts";
@@ -179,36 +178,130 @@ Deno.test("a ZADD that moves one member reads its old and its new place together
   assert.equal(await client.send(`ZRANK big ${name(100)}`), ":1000\r\n");
 });
 
-Deno.test("a key that misses the page cache is looked up once", async () => {
+for (const hasDirectReads of [true, false]) {
+  Deno.test(`a key that misses is looked up once and read once, ${hasDirectReads ? "directly" : "on a thread"}`, async () => {
+    const cold = await ColdServer.start({ "lsm-block-cache-size": "1mb" });
+    cold.files.hasDirectReads = hasDirectReads;
+    const { store } = cold.test.server.get(Storage).engine!.keys;
+    const { lookups } = store;
+    await cold.expectToWait(["GET key:1"], BULK);
+    assert.deepEqual(
+      [store.lookups - lookups, cold.reads, cold.waits],
+      [1, 1, 1],
+    );
+    const info = await cold.test.connect().send("INFO commandstats stats");
+    assert.match(info, /cmdstat_get:calls=1,/);
+    assert.match(info, /keyspace_hits:2\r/);
+  });
+}
+
+Deno.test("clients that miss one block share its read", async () => {
   const cold = await ColdServer.start();
-  const { store } = cold.test.server.get(Storage).engine!.keys;
-  const passes: (() => void)[] = [];
-  store.pollMisses(new MissQueue((pass) => passes.push(pass), () => 0));
-  const { lookups } = store;
-  const client = cold.test.connect();
-  assert.equal(await client.send("GET key:1"), "");
+  const first = cold.test.connect();
+  assert.equal(await first.send("APPEND key:1 x"), "");
+  await cold.expectToWait(["APPEND key:1 y"], ":5002\r\n");
+  assert.equal(await first.receive(), ":5001\r\n");
+  assert.equal(cold.reads, 1);
+});
+
+Deno.test("a result that nobody has taken is not used after its key has changed", async () => {
+  const cold = await ColdServer.start();
+  const engine = cold.test.server.get(Storage).engine!;
+  const [first, second] = [cold.test.connect(), cold.test.connect()];
+  await first.send("SET key:1 new");
+  await second.send("GET key:1");
+  await cold.expectToWait(["GET key:2"], BULK);
+  await first.receive();
+  await first.send("LSM CHECKPOINT");
+  for (let i = 0; i < 100; i++) await cold.test.elapse(1);
+  engine.evictAll();
   cold.files.isCached = () => true;
-  passes.pop()!();
-  assert.equal(await client.receive(), BULK);
+  assert.equal(await cold.test.connect().send("GET key:1"), "$3\r\nnew\r\n");
+});
+
+Deno.test("a pipeline reads no key that its user may not use", async () => {
+  const cold = await ColdServer.start();
+  const client = cold.test.connect();
+  await client.send("ACL SETUSER one on nopass +@all ~key:1", "AUTH one x");
+  const { store } = cold.test.server.get(Storage).engine!.keys;
+  const { lookups } = store;
+  assert.equal(await client.send("GET key:1", "GET key:2", "GET key:3"), "");
   assert.equal(store.lookups - lookups, 1);
 });
 
-Deno.test("a script's first miss blocks, and then the keys of a transaction are prefetched", async () => {
-  const cold = await ColdServer.start();
-  const script = "EVAL return(redis.call('get',KEYS[1])) 1 key:1";
-  assert.equal(await cold.test.connect().send(script), BULK);
-  assert.ok(cold.blockingReads > 0);
-  cold.reads = 0;
+for (const mode of ["no", "always"]) {
+  Deno.test(`a script that misses waits alone, and takes effect once (lua-compile ${mode})`, async () => {
+    const cold = await ColdServer.start({ "lua-compile": mode });
+    const listener = cold.test.connect();
+    await listener.send("SUBSCRIBE news");
+    const script = [
+      "redis.call('incr','runs')",
+      "redis.call('publish','news','x')",
+      "redis.pcall('append','key:1','x')",
+      "redis.pcall('getrange','key:2',0,1)",
+      "redis.pcall('lcs','key:3','none')",
+      "return{redis.call('incr','runs'),redis.call('strlen','key:1')}",
+    ].join(";");
+    await cold.expectToWait([`EVAL ${script} 0`], "*2\r\n:2\r\n:5001\r\n");
+    assert.equal(cold.blockingReads, 0);
+    assert.equal((await listener.receive()).match(/message/g)?.length, 1);
+    const info = await cold.test.connect().send("INFO commandstats stats");
+    assert.match(info, /cmdstat_eval:calls=1,.*failed_calls=0/);
+    assert.match(info, /cmdstat_incr:calls=2,/);
+    assert.match(info, /cmdstat_lcs:calls=1,.*failed_calls=0/);
+    assert.match(info, /total_error_replies:0\r/);
+  });
+}
+
+const FIELDS = Array.from({ length: 1200 }, (_, i) => `${i}`.padEnd(40, "m"));
+const BIG_HASH = `HSET big ${FIELDS.map((field) => `${field} 1`).join(" ")}`;
+
+Deno.test("a script that writes to several cold pages makes no blocking read", async () => {
+  const cold = await ColdServer.start({}, true, BIG_HASH);
+  const script =
+    [1, 2, 3, 4, 5, 6].map((i) => `redis.call('hincrby','big',ARGV[${i}],1);`)
+      .join("") + "return(redis.call('hget','big',ARGV[1]))";
   await cold.expectToWait(
-    ["MULTI", "GET key:2", "EXEC"],
-    `+OK\r\n+QUEUED\r\n*1\r\n${BULK}`,
+    [`EVAL ${script} 0 ${FIELDS.slice(0, 6).join(" ")}`],
+    "$1\r\n2\r\n",
   );
+  assert.equal(cold.blockingReads, 0);
 });
 
-Deno.test("a command that misses every time ends with a blocking read", async () => {
+Deno.test("a script that has logged, or cannot be rolled back, is not run again", async () => {
+  const cold = await ColdServer.start();
+  const client = cold.test.connect();
+  const logs =
+    "EVAL redis.log(redis.LOG_WARNING,'x');return(redis.call('strlen','key:1')) 0";
+  await client.send("CONFIG SET lua-compile no");
+  assert.equal(await client.send(logs), ":5000\r\n");
+  await client.send("CONFIG SET lua-transactional no");
+  assert.equal(
+    await client.send("EVAL return(redis.call('strlen','key:2')) 0"),
+    ":5000\r\n",
+  );
+  assert.equal(cold.waits, 0);
+});
+
+Deno.test("a transaction waits for its keys and pages before it begins", async () => {
+  const cold = await ColdServer.start({}, true, BIG_HASH);
+  await cold.expectToWait(
+    [
+      "MULTI",
+      "GET key:2",
+      `HINCRBY big ${FIELDS[7]} 1`,
+      `HGET big ${FIELDS[900]}`,
+      "EXEC",
+    ],
+    `+OK\r\n${"+QUEUED\r\n".repeat(3)}*3\r\n${BULK}:2\r\n$1\r\n1\r\n`,
+  );
+  assert.equal(cold.blockingReads, 0);
+});
+
+Deno.test("a key is read once although the block cache keeps nothing", async () => {
   const cold = await ColdServer.start({ "lsm-block-cache-size": "1" });
   await cold.expectToWait(["GET key:1"], BULK);
-  assert.ok(cold.waits > 1);
+  assert.deepEqual([cold.waits, cold.blockingReads], [1, 0]);
 });
 
 Deno.test("a key whose blocks are in the secondary cache is read without waiting", async () => {

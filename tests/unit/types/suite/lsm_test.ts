@@ -129,6 +129,7 @@ for (const [form, paging] of [["whole", "64mb"], ["paged", "0"]]) {
       );
       let hitShare = 1;
       server.files.isCached = () => world.random.chance(hitShare);
+      server.files.hasDirectReads = world.random.chance(0.5);
       const replica = await world.start(
         "replica",
         `${ENGINES.memory}replicaof ${server.host} ${server.port}`,
