@@ -27,11 +27,17 @@ async function until(client, pattern) {
   }
 }
 
-/** Leaves the server's data on the device alone. */
-async function chill(server, client) {
-  await client.call("LSM", "CHECKPOINT");
+/** Takes all data out of the server's memory. */
+async function evict(client) {
+  const start = () => client.call("LSM", "CHECKPOINT").catch(String);
+  while (await start() !== "Checkpoint started") await sleep(10);
   await until(client, /lsm_checkpoint_in_progress:0/);
+  await until(client, /lsm_merge_in_progress:0/);
   await client.call("LSM", "EVICT");
+}
+
+/** Takes its files out of the page cache, until it scrubs them again within seconds. */
+async function chill(server) {
   for (const path of tablesOf(server)) {
     const args = [`if=${path}`, "iflag=nocache", "count=0"];
     await new Deno.Command("dd", { args }).output();
@@ -70,7 +76,7 @@ function readsOf({ pid }) {
 /** Reads at random, in each way that waits differently, and counts in a field by each. */
 async function work(server, random) {
   using client = await server.connect();
-  for (let round = 0; round < 10; round++) {
+  for (let round = 0; round < 2; round++) {
     const keys = range(12).map(() => random.integer(0, KEYS - 1));
     const [i, j] = keys.map((key) => key % ELEMENTS);
     assert.deepEqual(
@@ -128,18 +134,25 @@ for (const hasFfi of [true, false]) {
       await until(follower, /master_link_status:up/);
       await fill(client);
       assert.equal(await client.call("WAIT", 1, 60_000), 1);
-      await chill(server, client);
-      await chill(replica, follower);
+      await Promise.all([evict(client), evict(follower)]);
       const before = readsOf(server).bytes;
-      const random = new SeededRandom(testSeed());
-      await Promise.all(range(20).map(() => work(server, random)));
+      for (let i = 0; i < 20 && !readsOf(server).hasDirect; i++) {
+        await chill(server);
+        assert.equal(await client.call("GET", `k${i + 1}`), valueOf(i + 1));
+      }
       // A file system in memory has no device.
       const { bytes, hasDirect } = readsOf(server);
       if (bytes > before) assert.equal(hasDirect, hasFfi);
+      const random = new SeededRandom(testSeed());
+      for (let round = 0; round < 5; round++) {
+        await Promise.all([chill(server), chill(replica)]);
+        await Promise.all(range(20).map(() => work(server, random)));
+      }
       await client.call("SET", "last", "write");
       assert.equal(await client.call("WAIT", 1, 60_000), 1);
       for (const [node, one] of [[server, client], [replica, follower]]) {
-        await chill(node, one);
+        await evict(one);
+        await chill(node);
         assert.equal(await one.call("HGET", "hash", "count"), "400");
         assert.deepEqual(
           await one.call("MGET", ...range(KEYS).map((i) => `k${i}`)),
@@ -159,11 +172,12 @@ for (const hasFfi of [true, false]) {
       await client.pipeline(
         range(KEYS).map((i) => ["SET", `k${i}`, valueOf(i)]),
       );
-      await chill(server, client);
+      await evict(client);
       const sizeOf = (path) => Deno.statSync(path).size;
       const [path] = tablesOf(server).toSorted((a, b) => sizeOf(b) - sizeOf(a));
       const countErrors = async (problem) => {
-        await chill(server, client);
+        await client.call("LSM", "EVICT");
+        await chill(server);
         const replies = await client.pipeline(
           range(KEYS).map((i) => ["GET", `k${i}`]),
         );
