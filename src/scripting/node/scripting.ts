@@ -317,6 +317,8 @@ export class Scripting implements ScriptRunner {
   }
 
   #interpret(call: Call, script: Runnable, given: ScriptArguments): Outcome {
+    // A function may change variables of its library, which no rollback restores.
+    if (!script.isEval) this.#misses.end();
     if (this.#misses.isAllowed) this.#caller.beginTrial();
     return call.nested(() =>
       this.#machineOf(script).interpret(this.#caller, script, given)

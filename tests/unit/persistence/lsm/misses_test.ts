@@ -253,6 +253,29 @@ for (const mode of ["no", "always"]) {
   });
 }
 
+for (const mode of ["no", "always"]) {
+  Deno.test(`a function that changes its library's variables runs once (lua-compile ${mode})`, async () => {
+    const cold = await ColdServer.start({ "lua-compile": mode });
+    const library = `#!lua name=l
+      local calls, seen = 0, {}
+      redis.register_function('count', function()
+        calls = calls + 1
+        return calls + redis.call('strlen', 'key:1')
+      end)
+      redis.register_function('append', function()
+        seen[#seen + 1] = 1
+        return #seen + redis.call('strlen', 'key:2')
+      end)`;
+    const client = cold.test.connect();
+    assert.equal(
+      await client.sendRaw(`FUNCTION LOAD ${JSON.stringify(library)}\r\n`),
+      "$1\r\nl\r\n",
+    );
+    assert.equal(await client.send("FCALL count 0"), ":5001\r\n");
+    assert.equal(await client.send("FCALL append 0"), ":5001\r\n");
+  });
+}
+
 const FIELDS = Array.from({ length: 1200 }, (_, i) => `${i}`.padEnd(40, "m"));
 const BIG_HASH = `HSET big ${FIELDS.map((field) => `${field} 1`).join(" ")}`;
 
