@@ -161,7 +161,7 @@ const SMALL_TABLE_FILES = [
   "src/cluster/slot_migration/node/stored_orders.ts",
   "src/cluster/topology/route.ts",
   "src/core/record_segments.ts",
-  "src/persistence/lsm/block_files.ts",
+  "src/persistence/lsm/read_ahead.ts",
   "src/platform/_http_servers.ts",
   "src/tools/cluster_admin/rotate_secret.ts",
 ];
