@@ -46,10 +46,15 @@ export function treePageNew(tree: u32, level: u32, length: u32): u32 {
   return pageNewAt(value, number, length);
 }
 
-/** Whether the leaf of a link would have to be fetched from the store. */
-export function chainIsCold(tree: u32, link: u64): bool {
-  const frame = frameFind(treeValue(tree), chainStart(link));
+/** Whether a page would have to be fetched from the store. */
+export function pageIsCold(value: u32, number: u64): bool {
+  const frame = frameFind(value, number);
   return frame == 0 || frameBlock(frame) == 0 && !frameIsDirty(frame);
+}
+
+/** The same for the leaf of a link. */
+export function chainIsCold(tree: u32, link: u64): bool {
+  return pageIsCold(treeValue(tree), chainStart(link));
 }
 
 /** Brings the deltas of a link into memory, and returns their bytes; 0 if optional ones cannot be had. */

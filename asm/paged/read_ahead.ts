@@ -3,8 +3,7 @@
  * leaves that the walk will need next, so that the device reads them together. As in Linux's
  * read-ahead of files, the window grows with the distance that the walk has come.
  */
-import { linkedPage } from "./chain";
-import { frameIsDirty } from "./checkpoint";
+import { linkedPage, pageIsCold } from "./chain";
 import { cursorLeavesCrossed, cursorMovesBack, cursorTree, fetchedLink, movingCursor, pathIndex, pathPage } from "./cursor";
 import { FRAME_VALUE, frameBlock, frameFind, frameLength } from "./frame";
 import { CHAIN_PAGES, chainStart, HEAD_READER, treeKeyBytes, treeValue } from "./layout";
@@ -56,8 +55,7 @@ export function pagesOfChain(): u32 {
   let count: u32 = 0;
   if (load<u64>(arriving) > fetchedLink) return 0;
   for (let number = first; number < load<u64>(arriving); number++) {
-    const frame = frameFind(load<u32>(arriving, FRAME_VALUE), number);
-    if (frame == 0 || frameBlock(frame) == 0 && !frameIsDirty(frame)) store<u64>(numbers + (count++ << 3), number);
+    if (pageIsCold(load<u32>(arriving, FRAME_VALUE), number)) store<u64>(numbers + (count++ << 3), number);
   }
   return count;
 }

@@ -70,14 +70,15 @@ export function probeElements(
   // One element has several places only with a score, and options may make some needless.
   const isWorthIt = count > 1 || score >= 0 && argc === AFTER_KEY + step ||
     isQueued && count > 0;
-  if (isWorthIt && isQueued) {
+  if (!isWorthIt) return [];
+  if (isQueued) {
     const [ptr, length] = [x.argPtr(1), x.argLength(1)];
     const head = keys.warm(db, ptr, length);
     if (head !== undefined) return [head];
     x.coldDropSurplus();
     core.tryRead(() => x.find(db, ptr, length));
   }
-  const entry = isWorthIt ? x.pagingProbed(db, 1) : 0;
+  const entry = x.pagingProbed(db, 1);
   if (entry === 0) return [];
   const probe = (): void => {
     for (let i = 0; i < Math.min(count, ELEMENTS_MAX); i++) {

@@ -178,9 +178,7 @@ export class Prefetch {
     let { db } = client;
     someCommand(this.#server.core, client, outer, (entry) => {
       if (hasKeys(entry.spec)) visit(entry, db);
-      else if (entry !== outer) {
-        db = databaseBehind({ queueDb: db }, entry, this.#server) ?? db;
-      }
+      else db = databaseBehind({ queueDb: db }, entry, this.#server)!;
       return false;
     });
   }

@@ -5,14 +5,12 @@
  */
 
 import type { DirectReader } from "../../base/interfaces.ts";
-import { pointerTo, sizeOf } from "./_socket_calls.ts";
+import { O_CLOEXEC, O_NONBLOCK, pointerTo, sizeOf } from "./_socket_calls.ts";
 
 const [IO_SETUP, IO_SUBMIT, IO_GETEVENTS] = Deno.build.arch === "x86_64"
   ? [206, 209, 208]
   : [0, 2, 4];
 const IOCB_FLAG_RESFD = 1;
-const O_CLOEXEC = 0x80000;
-const O_NONBLOCK = 0x800;
 const EINVAL = 22;
 
 /** Reads that the device has at one time. Each has a slot of the buffer. */

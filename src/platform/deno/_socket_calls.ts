@@ -8,8 +8,8 @@ export const EVENTS_MAX = 1024;
 /** `struct epoll_event` in 32-bit words: it is packed on x86-64, and aligned elsewhere. */
 const EVENT_WORDS = Deno.build.arch === "x86_64" ? 3 : 4;
 const DATA_WORD = EVENT_WORDS - 2;
-const O_CLOEXEC = 0x80000;
-const O_NONBLOCK = 0x800;
+export const O_CLOEXEC = 0x80000;
+export const O_NONBLOCK = 0x800;
 const CLOCK_MONOTONIC = 1;
 const EPOLL_CTL_ADD = 1;
 const EPOLL_CTL_DEL = 2;
