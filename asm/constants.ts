@@ -89,17 +89,11 @@ export {
   EVICT_TTL,
 } from "./keyspace/evict";
 export { COLD_EVICT_DONE, COLD_EVICT_NONE } from "./keyspace/cold_fetch";
-export {
-  KEY_HEAD_BYTES,
-  SPACE_OF_TIMES,
-  MODULE_ID_BYTES,
-  VALUE_EXPIRES,
-  VALUE_HEAD_BYTES,
-  VALUE_PAGED,
-  VALUE_START_BYTES,
-} from "./keyspace/cold_value";
+export { MODULE_ID_BYTES, VALUE_START_BYTES } from "./keyspace/cold_value";
+export { KEY_HEAD_BYTES, SPACE_OF_TIMES, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED } from "./keyspace/stored_layout";
+export { FETCH_ABSENT, FETCH_AWAITED, FETCH_MAY_WAIT, FETCH_PRESENT, FETCH_TO_REPLACE } from "./keyspace/cold_fetch";
 export { PAGE_KEY_BYTES, SPACE_OF_PAGES } from "./paged/checkpoint";
-export { PAGE_CORRUPT, PAGE_NO_MEMORY } from "./paged/host";
+export { PAGE_AWAITED, PAGE_CORRUPT, PAGE_NEEDED, PAGE_NO_MEMORY, PAGE_OPTIONAL } from "./paged/host";
 export { DEFRAG_DONE, DEFRAG_MORE } from "./keyspace/defrag";
 export { NODE_BYTES as EXPIRY_NODE_BYTES } from "./keyspace/expires";
 export {
@@ -218,6 +212,7 @@ export {
   LSM_NEED,
   LSM_OUT_OF_MEMORY,
   LSM_OUTPUT,
+  LSM_PRESENT,
   LSM_SPLIT,
   LSM_TOMBSTONE,
   LSM_TOO_LARGE,

@@ -331,7 +331,6 @@ export { shapeSet } from "./commands/shapes";
 export { nameAdd, nameContainer, nameFind } from "./commands/names";
 export {
   laneAbort,
-  laneExpectMisses,
   laneRewind,
   laneCallsOf,
   laneInput,
@@ -346,6 +345,7 @@ export {
   laneState,
   laneTurn,
 } from "./commands/lane";
+export { laneExpectMisses } from "./commands/lane_misses";
 export {
   coldArrived, coldBegin, coldGravesBytes, coldHolds, coldIsLost,
   coldIsStored, coldKeys, coldNextSpace, coldReset, coldSlots, coldSpace,
@@ -377,7 +377,8 @@ export { pagingRun } from "./keyspace/paging";
 export { pagesBytes, pagesEvictAll, pagesSetBudget, pagesTidy } from "./paged/evict";
 export { pagingProbe, pagingProbed } from "./keyspace/paging_probe";
 export { pageRoom } from "./paged/pool";
-export { pageAheadAt, pagesAhead, pagesOfChain } from "./paged/read_ahead";
+export { consolidationAbort, consolidationStep } from "./keyspace/consolidation";
+export { pageAheadKey, pagesAhead, pagesOfChain } from "./paged/read_ahead";
 export {
   pagedAbort, pagedFreedCount, pagedFreedData, pagedFreedReset, pagedNextId, pagedValues, pagedWorkBegin,
   pagesBegin, pagesChangedBytes, pagesConfigure, pagesCount, pagesSwapped,

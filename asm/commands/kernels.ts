@@ -49,6 +49,10 @@ export class Kernel {
   isReading: bool;
   /** Whether the command may remove a key or change its expiry, which are generic events. */
   isRemoving: bool;
+  /** Whether it replaces its key's value, and so looks for the key by `findToReplace`. */
+  isReplacing: bool;
+  /** Optional: reads the pages that it will need of a paged entry, as optional ones (lane_misses.ts). */
+  probe: ((entry: u32) => void) | null;
   /** The command's ID. */
   id: u32;
   /** The senders, as bits of a mode (lane_gate.ts), for whom it may not run, and the DETOUR_* of that. */
@@ -72,7 +76,8 @@ export function kernelAt(number: u32): Kernel {
   return changetype<Kernel>(rows + number * ROW_BYTES);
 }
 
-function add(name: string, run: () => bool, keys: Keys, isReading: bool, isRemoving: bool): void {
+function add(name: string, run: () => bool, keys: Keys, isReading: bool, isRemoving: bool): Kernel {
+  if (offsetof<Kernel>() > ROW_BYTES) ERROR("a row is too small");
   if (++count == KERNELS_MAX) unreachable();
   const kernel = kernelAt(count);
   kernel.run = run;
@@ -80,21 +85,22 @@ function add(name: string, run: () => bool, keys: Keys, isReading: bool, isRemov
   kernel.keys = keys;
   kernel.isReading = isReading;
   kernel.isRemoving = isRemoving;
+  return kernel;
 }
 
 /** Adds the kernel of a command that changes no data. */
-export function addReadingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
-  add(name, run, keys, true, false);
+export function addReadingKernel(name: string, run: () => bool, keys: Keys = Keys.First): Kernel {
+  return add(name, run, keys, true, false);
 }
 
 /** Adds the kernel of a command that may change data. */
-export function addWritingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
-  add(name, run, keys, false, true);
+export function addWritingKernel(name: string, run: () => bool, keys: Keys = Keys.First): Kernel {
+  return add(name, run, keys, false, true);
 }
 
 /** The same for a command that neither removes a key nor changes its expiry. */
-export function addKeepingKernel(name: string, run: () => bool, keys: Keys = Keys.First): void {
-  add(name, run, keys, false, false);
+export function addKeepingKernel(name: string, run: () => bool, keys: Keys = Keys.First): Kernel {
+  return add(name, run, keys, false, false);
 }
 
 /** For the host: closes a kernel for some senders, and opens it for the others. */

@@ -13,13 +13,12 @@
 import { CAP_DATA, CAP_NONE, memoryCap } from "../base/memory";
 import { hasChangedKeys, observedCount } from "../keyspace/change_log";
 import { coldOn } from "../keyspace/cold";
-import { coldIsAwaited } from "../keyspace/cold_fetch";
 import { surplusBeginKernel, surplusEnd } from "../keyspace/cold_surplus";
 import { coldDropSurplus } from "../keyspace/cold_surplus_drop";
 import { hits, lookupsSet, misses } from "../keyspace/keyspace";
 import { snapshotOn } from "../keyspace/snapshot";
 import { snapshotSetReading } from "../keyspace/snapshot_reading";
-import { argLength, argPtr, frameArgc } from "../resp/frame";
+import { frameArgc } from "../resp/frame";
 import { parse, parseConsumed } from "../resp/parser";
 import { outputBound, outputSelect, outputSelected, outputTruncate, outputUnbound, outputWritten } from "../resp/output";
 import { replySetProtocol } from "../resp/reply";
@@ -30,16 +29,16 @@ import {
   aheadTake,
   lookAhead,
 } from "./lane_ahead";
-import { Kernel, kernelAt, KERNELS_MAX, Keys } from "./kernels";
+import { Kernel, kernelAt, KERNELS_MAX } from "./kernels";
 import {
   hasFetchedTooMuch,
   laneCommandLength,
   laneCommandSet,
-  laneDb,
   laneHashForget,
   laneMemoryMax,
 } from "./lane_common";
 import { DETOUR_DECLINED, isOpen, LANE_CLIENT, LANE_LOG, LANE_STEPS, LANE_TRANSACTIONS, laneMode, mode, refuse } from "./lane_gate";
+import { awaitsDevice, expectsMisses, missesEnd } from "./lane_misses";
 import { beginTransaction, execKernel, multiKernel } from "./lane_transaction";
 import { foundKernel, nameFind } from "./names";
 import { tierBalance } from "../tier/balance";
@@ -224,19 +223,6 @@ function runKernel(kernel: Kernel): bool {
   return coldOn || tierOn ? runAboveLowerTier(kernel) : runPlain(kernel);
 }
 
-/** Whether fetches have lately needed the device. */
-let expectsMisses: bool = false;
-
-export function laneExpectMisses(isOn: bool): void {
-  expectsMisses = isOn;
-}
-
-/** Whether a client's command has to wait for its key. Asking first spares the exception of a fetch. */
-function awaitsDevice(kernel: Kernel): bool {
-  return (mode & LANE_CLIENT) != 0 && kernel.keys == Keys.First && frameArgc > 1 &&
-    coldIsAwaited(laneDb, argPtr(1), argLength(1));
-}
-
 /** A longer command is not parsed twice. */
 const REWOUND_BYTES_MAX: u32 = 16 * 1024;
 
@@ -250,12 +236,12 @@ export function laneRewind(): bool {
 
 function runAboveLowerTier(kernel: Kernel): bool {
   coldDropSurplus();
-  if (expectsMisses && awaitsDevice(kernel)) return false;
   kernelReplyStart = outputWritten();
   kernelHits = hits;
   kernelMisses = misses;
   surplusBeginKernel();
-  const hasRun = runPlain(kernel);
+  const hasRun = !(expectsMisses && awaitsDevice(kernel)) && runPlain(kernel);
+  missesEnd();
   surplusEnd();
   return hasRun;
 }
@@ -305,6 +291,7 @@ export function laneRunQueued(kernel: u32, database: u32, flags: u32): bool {
 export function laneAbort(): i32 {
   memoryCap(CAP_NONE);
   snapshotSetReading(false);
+  missesEnd();
   surplusEnd();
   outputUnbound(outputSelected(), kernelReplyStart);
   outputTruncate(outputSelected(), kernelReplyStart);

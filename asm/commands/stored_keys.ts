@@ -7,11 +7,8 @@ import { isBlessed } from "../keyspace/blessed";
 import { expiryMs, lfuDecayed, stalenessOf } from "../keyspace/clock";
 import { isBuried } from "../keyspace/cold";
 import { accessRecall } from "../keyspace/cold_access";
-import {
-  storedType,
-  VALUE_EXPIRES,
-  VALUE_HEAD_BYTES,
-} from "../keyspace/cold_value";
+import { storedType } from "../keyspace/cold_value";
+import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/stored_layout";
 import { databaseCold, databaseDict } from "../keyspace/database";
 import { keysFind } from "../keyspace/database_keys";
 import { entryExpires, entryIsPaged, entryLru, entryType, entryWhen, valuePtr } from "../keyspace/entry";

@@ -366,6 +366,12 @@ export function markChanged(entry: u32, old: u32): void {
   entrySetMarks(entry, kept | newMarks);
 }
 
+/** A new entry has taken the place of a key that is in the store only, and does not expire. */
+export function coldReplaced(db: u32, entry: u32): void {
+  coldCount(databaseCold(db), entryKey(entry), entryKeyLength(entry), -1, false);
+  entrySetMarks(entry, entryMarks(entry) | MARK_KNOWN);
+}
+
 /** Whether the checkpoint that is beginning, or under way, must write the entry; marks it so. */
 export function leaves(entry: u32): bool {
   const marks = entryMarks(entry);

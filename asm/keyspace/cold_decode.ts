@@ -8,7 +8,8 @@ import { PROBLEM_LENGTH, problemNote, problemReset } from "../rdb/problem";
 import { readActiveTimes } from "../types/stream/rdb_consumer_times";
 import { NO_TYPE } from "../types/table";
 import { valueFree } from "../types/value";
-import { MODULE_ID_BYTES, storedType, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./cold_value";
+import { MODULE_ID_BYTES, storedType } from "./cold_value";
+import { VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./stored_layout";
 import {
   ENCODING_INT,
   ENCODING_PAGED,

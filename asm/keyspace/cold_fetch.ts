@@ -13,7 +13,8 @@ import { buryKey, coldCount, coldSetEstimated, isBuried, isDirty, isStored, spac
 import { accessNote, accessRecall } from "./cold_access";
 import { entryOfStored } from "./cold_decode";
 import { surplusNote } from "./cold_surplus";
-import { KEY_HEAD_BYTES, keyHead, storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./cold_value";
+import { keyHead, storedIsDocument } from "./cold_value";
+import { KEY_HEAD_BYTES, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "./stored_layout";
 import { databaseCold, databaseDict } from "./database";
 import { keysFind, keysScan } from "./database_keys";
 import {
@@ -37,19 +38,24 @@ import { dirtyAdd, touchedKey } from "./touched";
 import { UNDO_DISCARDED, undoOpen, undoRecord, undoReserve, undoResume, undoSuspend } from "./undo";
 import { nameBytes, nameNew } from "./undo_names";
 
+/** Flags of a fetch: it returns FETCH_AWAITED in place of a throw; FETCH_PRESENT will do for a plain string. */
+export const FETCH_MAY_WAIT: u32 = 1;
+export const FETCH_TO_REPLACE: u32 = 2;
+
+/** Results of a fetch, beside the length of a value. */
+export const FETCH_ABSENT: i32 = -1;
+/** The store has a string that does not expire and has no pages. It stays there. */
+export const FETCH_PRESENT: i32 = -2;
+/** The device is reading, and the command has to run again. */
+export const FETCH_AWAITED: i32 = -3;
+
 /**
- * Looks a key of the store up, holding everything up; the length of its value,
- * which is put where `coldRoom` says, or -1. Throws where the store cannot be
- * read.
+ * Looks a key of the store up; the length of its value, which is put where
+ * `coldRoom` says, or FETCH_*. Throws where the store cannot be read.
  */
 // @ts-ignore: declared by the host
 @external("host", "fetch")
-declare function hostFetch(key: u32, length: u32): i32;
-
-/** Starts the reads that a look-up of a key of the store needs; true if they take time. */
-// @ts-ignore: declared by the host
-@external("host", "prefetch")
-declare function hostPrefetch(key: u32, length: u32): bool;
+declare function hostFetch(key: u32, length: u32, flags: u32): i32;
 
 /** Stores a document from its text: its entry. */
 // @ts-ignore: declared by the host
@@ -120,20 +126,14 @@ export function coldWants(db: u32, key: u32, length: u32): u32 {
   return KEY_HEAD_BYTES + length;
 }
 
-/** Whether a look-up of the key would wait for the device, whose reads have then been started. */
-export function coldIsAwaited(db: u32, key: u32, length: u32): bool {
-  const bytes = coldWants(db, key, length);
-  return bytes != 0 && hostPrefetch(keyRoom, bytes);
-}
-
-/** Brings a key into memory that is not there; false if the store has none. */
-export function fetch(db: u32, key: u32, length: u32): bool {
+/** Brings a key into memory that is not there: 0, or the FETCH_* that tells why not. */
+export function fetch(db: u32, key: u32, length: u32, flags: u32): i32 {
   // The host stores a document by looking for its key first.
-  if (isFetching) return false;
+  if (isFetching) return FETCH_ABSENT;
   const cold = databaseCold(db);
   if (!putKey(cold, key, length)) fail();
-  const bytes = hostFetch(keyRoom, KEY_HEAD_BYTES + length);
-  if (bytes < 0) return false;
+  const bytes = hostFetch(keyRoom, KEY_HEAD_BYTES + length, flags);
+  if (bytes < 0) return bytes;
   isFetching = true;
   const wasOpen = undoSuspend();
   const before = heapBytes();
@@ -146,7 +146,7 @@ export function fetch(db: u32, key: u32, length: u32): bool {
   if (!entryIsPaged(entry)) probationAdd(db, entry, keyHash(key, length));
   if (memoryIsOverBudget()) surplusNote(db, entry, keyHash(key, length), heapBytes() - before);
   trimRoom();
-  return true;
+  return 0;
 }
 
 function trimRoom(): void {
@@ -163,7 +163,7 @@ export function coldPeek(db: u32, key: u32, length: u32): u32 {
   const cold = databaseCold(db);
   if (!isStored(cold) || isBuried(cold, key, length, keyHash(key, length))) return 0;
   if (!putKey(cold, key, length)) fail();
-  const bytes = hostFetch(keyRoom, KEY_HEAD_BYTES + length);
+  const bytes = hostFetch(keyRoom, KEY_HEAD_BYTES + length, 0);
   if (bytes < 0) return 0;
   coldPeekedDocument = storedIsDocument(room);
   if (coldPeekedDocument) store<u8>(room, RDB_STRING);

@@ -7,11 +7,8 @@ import {
 } from "../rdb/out";
 import { coldSpace } from "./cold";
 import { arriveFrom } from "./cold_fetch";
-import {
-  coldWrite,
-  KEY_HEAD_BYTES,
-  RECORD_HEAD_BYTES,
-} from "./cold_value";
+import { coldWrite, RECORD_HEAD_BYTES } from "./cold_value";
+import { KEY_HEAD_BYTES } from "./stored_layout";
 import { attach, takeOut } from "./attach";
 import {
   entryEpoch,

@@ -56,18 +56,9 @@ import {
   valuePtr,
 } from "./entry";
 import { fieldExpiresWhen } from "./field_expires";
+import { KEY_HEAD_BYTES, SPACE_OF_TIMES, VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "./stored_layout";
 import { entryOperations, typeOfModuleName, typeOfRdbType } from "../types/table";
 
-/** Bytes of a table key before the name. */
-export const KEY_HEAD_BYTES: u32 = 10;
-export const VALUE_HEAD_BYTES: u32 = 5;
-/** The offset of the time of access, which ends the head. */
-export const VALUE_ACCESS: u32 = 2;
-export const VALUE_EXPIRES: u32 = 1;
-export const VALUE_TIMES: u32 = 2;
-export const VALUE_PAGED: u32 = 4;
-/** Added to the space of a database: that of its times. */
-export const SPACE_OF_TIMES: u32 = 0x80000000;
 /** Lengths of key and value in front of a record. */
 export const RECORD_HEAD_BYTES: u32 = 8;
 

@@ -19,7 +19,7 @@ import {
   markChanged,
   unbury,
 } from "./cold";
-import { coldHasWhole, fetch } from "./cold_fetch";
+import { coldHasWhole, fetch, FETCH_ABSENT, FETCH_MAY_WAIT, FETCH_PRESENT } from "./cold_fetch";
 import { surplusBeforeFetch } from "./cold_surplus_drop";
 import { databaseCold, databaseDict, databaseExpires } from "./database";
 import { detach } from "./attach";
@@ -146,7 +146,7 @@ export function findHashed(
   let entry = keysFind(databaseDict(db), key, length, hash);
   if (coldOn) {
     isNew = false;
-    if (entry == 0) entry = findCold(db, key, length, hash);
+    if (entry == 0) entry = findCold(db, key, length, hash, 0);
   } else if (tierOn) {
     if (entry == 0) entry = findInTier(db, key, length, hash);
     else entrySetMarks(entry, MARK_REFERENCED);
@@ -167,17 +167,30 @@ function findInTier(db: u32, key: u32, length: u32, hash: u64): u32 {
 /** Whether the last `find` that found nothing knows that the store has no such key, either. */
 let isNew: bool = false;
 
+/** Results of `findUnlessAwaited`, as for FETCH_PRESENT and FETCH_AWAITED. No entry has such an address. */
+export const KEY_PRESENT: u32 = 1;
+export const KEY_AWAITED: u32 = 2;
+
+/** `findHashed` above the LSM store, for a caller that can give up. That costs far less than a throw. */
+export function findUnlessAwaited(db: u32, key: u32, length: u32, hash: u64, flags: u32): u32 {
+  lastHash = hash;
+  isNew = false;
+  let entry = keysFind(databaseDict(db), key, length, hash);
+  if (entry == 0) entry = findCold(db, key, length, hash, flags | FETCH_MAY_WAIT);
+  if (snapshotOn && entry > KEY_AWAITED && !isReadingOnly) snapshotKeep(db, entry);
+  return entry;
+}
+
 /** A key that is not in memory: fetched, if the store has it. */
-function findCold(db: u32, key: u32, length: u32, hash: u64): u32 {
+function findCold(db: u32, key: u32, length: u32, hash: u64, flags: u32): u32 {
   const cold = databaseCold(db);
   if (isStored(cold)) {
     if (isBuried(cold, key, length, hash)) return 0;
     surplusBeforeFetch();
-    if (fetch(db, key, length)) {
-      lastHash = hash;
-      return keysFind(databaseDict(db), key, length, hash);
-    }
+    const result = fetch(db, key, length, flags);
     lastHash = hash;
+    if (result == 0) return keysFind(databaseDict(db), key, length, hash);
+    if (result != FETCH_ABSENT) return result == FETCH_PRESENT ? KEY_PRESENT : KEY_AWAITED;
   }
   isNew = true;
   return 0;

@@ -2,7 +2,7 @@
 import { parsedF64, parseF64 } from "../base/float_parse";
 import { blindProbesBegin } from "../paged/blind";
 import { pagedOperations } from "../paged/operations";
-import { argLength, argPtr } from "../resp/frame";
+import { argLength, argPtr, frameArgc } from "../resp/frame";
 import { databaseDict } from "./database";
 import { keysFind } from "./database_keys";
 import { entryIsPaged, entryType, valuePtr } from "./entry";
@@ -28,4 +28,11 @@ export function pagingProbe(entry: u32, nameIndex: u32, scoreIndex: u32): void {
   const probe = pagedOperations(entryType(entry)).probe;
   const hasScore = scoreIndex != 0 && parseF64(argPtr(scoreIndex), argLength(scoreIndex), 0);
   if (probe) probe(valuePtr(entry), argPtr(nameIndex), argLength(nameIndex), hasScore ? parsedF64() : NaN);
+}
+
+/** The `probe` of a kernel whose argument 2 names an element. */
+export function probeElement(entry: u32): void {
+  if (frameArgc < 3) return;
+  blindProbesBegin();
+  pagingProbe(entry, 2, 0);
 }

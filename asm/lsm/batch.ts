@@ -3,8 +3,8 @@
  * over, sorted by key, and of several with the same key the last one counts.
  *
  *   chunk   entries: u32 key bytes, u32 value bytes << 1 | deleted, key, value
- *   order   buffer of 16 bytes an entry: u64 eight bytes of its key behind what
- *           all keys share, u32 address in the chunk, u32 its number
+ *   order   buffer of 16 bytes an entry: u64 eight bytes of its key, behind those
+ *           that it is known to share with its neighbors, u32 address in the chunk, u32 its number
  *
  * Complexity: O(n log n) comparisons, most of them of the eight bytes.
  */
@@ -18,7 +18,6 @@ import {
   bufferTake,
 } from "../base/buffer";
 import { bytesCompare } from "../base/bytes";
-import { commonPrefix } from "./block_writer";
 import { OUTPUT_BYTES, SLICE_ENTRIES } from "./compact";
 import {
   LSM_BUDGET,
@@ -42,9 +41,6 @@ export const HEAD_BYTES: u32 = 8;
 class Batch {
   chunks: u32;
   order: u32;
-  /** Bytes that all keys begin with; the first key is at `first`. */
-  shared: u32;
-  first: u32;
   /** The next item to write. */
   next: u32;
 }
@@ -102,21 +98,14 @@ export function batchAddChunk(ptr: u32, chunk: u32, length: u32): i32 {
     const item = bufferTake(b.order, ITEM_BYTES);
     store<u32>(item, at, 8);
     store<u32>(item, number, 12);
-    const key = at + HEAD_BYTES;
-    if (b.first == 0) {
-      b.first = at;
-      b.shared = keyLength;
-    } else {
-      b.shared = commonPrefix(b.first + HEAD_BYTES, b.shared, key, keyLength);
-    }
-    at = key + keyLength + valueLength;
+    at += HEAD_BYTES + keyLength + valueLength;
   }
   return LSM_FOUND;
 }
 
 /** Eight bytes of a key in their order, zeroes behind its end. */
 function prefixOf(entry: u32, shared: u32): u64 {
-  const length = load<u32>(entry) - shared;
+  const length = load<u32>(entry) - min<u32>(load<u32>(entry), shared);
   const ptr = entry + HEAD_BYTES + shared;
   if (length >= 8) return bswap<u64>(load<u64>(ptr));
   let prefix: u64 = 0;
@@ -126,11 +115,13 @@ function prefixOf(entry: u32, shared: u32): u64 {
   return prefix;
 }
 
-/** Whether item `a` comes before `b`, both addresses. */
-function isBefore(a: u32, b: u32): bool {
+/** Whether item `a` comes before `b`, both addresses: by their eight bytes, or by their whole keys. */
+// @ts-ignore: decorator
+@inline
+function isBefore(a: u32, b: u32, isWhole: bool): bool {
   const left = load<u64>(a);
   const right = load<u64>(b);
-  if (left != right) return left < right;
+  if (left != right || !isWhole) return left < right;
   const leftEntry = load<u32>(a, 8);
   const rightEntry = load<u32>(b, 8);
   const order = bytesCompare(
@@ -142,33 +133,52 @@ function isBefore(a: u32, b: u32): bool {
   return order != 0 ? order < 0 : load<u32>(a, 12) < load<u32>(b, 12);
 }
 
+/** Keys of the store differ within so many bytes, but for a few, which are compared whole. */
+const RADIX_BYTES: u32 = 24;
+/** So are those of a run of at most so many bytes of items. */
+const SHORT_RUN_BYTES: u32 = 4 * ITEM_BYTES;
+
 /** Sorts what was added; false when out of memory. */
 export function batchSort(ptr: u32): bool {
   const b = changetype<Batch>(ptr);
-  const bytes = bufferLength(b.order);
-  let from = bufferData(b.order);
-  for (let i: u32 = 0; i < bytes; i += ITEM_BYTES) {
-    store<u64>(from + i, prefixOf(load<u32>(from + i, 8), b.shared));
-  }
-  const spare = alloc(bytes);
+  const spare = alloc(bufferLength(b.order));
   if (spare == 0) return false;
+  sortFrom(bufferData(b.order), bufferLength(b.order), 0, spare);
+  free(spare);
+  b.next = 0;
+  return true;
+}
+
+/** A stable radix sort from the most significant digit, with digits of eight bytes. The keys share `depth` bytes. */
+function sortFrom(items: u32, bytes: u32, depth: u32, spare: u32): void {
+  const end = items + bytes;
+  for (let at = items; at < end; at += ITEM_BYTES) store<u64>(at, prefixOf(load<u32>(at, 8), depth));
+  const isWhole = depth + 8 == RADIX_BYTES || bytes <= SHORT_RUN_BYTES;
+  mergeSort(items, bytes, spare, isWhole);
+  for (let run = items; run < end && !isWhole;) {
+    let next = run + ITEM_BYTES;
+    while (next < end && load<u64>(next) == load<u64>(run)) next += ITEM_BYTES;
+    if (next - run > ITEM_BYTES) sortFrom(run, next - run, depth + 8, spare);
+    run = next;
+  }
+}
+
+function mergeSort(items: u32, bytes: u32, spare: u32, isWhole: bool): void {
+  let from = items;
   let to = spare;
   for (let width: u32 = ITEM_BYTES; width < bytes; width <<= 1) {
     let start: u32 = 0;
     while (start < bytes) {
       const middle = min<u32>(start + width, bytes);
       const end = min<u32>(middle + width, bytes);
-      mergeHalves(from, start, middle, end, to);
+      mergeHalves(from, start, middle, end, to, isWhole);
       start = end;
     }
     const swap = from;
     from = to;
     to = swap;
   }
-  if (from == spare) memory.copy(bufferData(b.order), spare, bytes);
-  free(spare);
-  b.next = 0;
-  return true;
+  if (from == spare) memory.copy(items, spare, bytes);
 }
 
 function mergeHalves(
@@ -177,6 +187,7 @@ function mergeHalves(
   middle: u32,
   end: u32,
   to: u32,
+  isWhole: bool,
 ): void {
   let left = from + start;
   let right = from + middle;
@@ -184,13 +195,11 @@ function mergeHalves(
   const rightEnd = from + end;
   let out = to + start;
   while (left != leftEnd && right != rightEnd) {
-    if (isBefore(right, left)) {
-      v128.store(out, v128.load(right));
-      right += ITEM_BYTES;
-    } else {
-      v128.store(out, v128.load(left));
-      left += ITEM_BYTES;
-    }
+    // Without a branch, which the CPU could not predict.
+    const isRight = isBefore(right, left, isWhole);
+    v128.store(out, v128.load(select<u32>(right, left, isRight)));
+    right += <u32>isRight * ITEM_BYTES;
+    left += <u32>!isRight * ITEM_BYTES;
     out += ITEM_BYTES;
   }
   memory.copy(out, left, leftEnd - left);

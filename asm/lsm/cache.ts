@@ -3,10 +3,11 @@
  * keeps what is pinned, and of the rest as much as its limit allows.
  *
  * Data blocks are in one CLOCK ring, filters and indexes in another. Data blocks
- * are evicted first, until they are down to an eighth of the limit.
+ * are evicted first, until they are down to an eighth of the limit. A third ring,
+ * of fingerprints, has what those two leave.
  *
  *   block   a `Cached` of BLOCK_HEADER_BYTES, then the bytes
- *   state   pins << 4 | heat << 2 | rounds of the hand that it still survives
+ *   state   pins << 5 | heat << 2 | rounds of the hand that it still survives
  *   slot    u32 outside the cache: 0, or the address of a block, plus 1 if it
  *           was used since the hand passed. It finds the block without the hash
  *           table (pointer swizzling), and eviction clears it.
@@ -15,7 +16,7 @@
  * Invariant: a ring's `used` is the sum of its blocks' sizes as the allocator counts.
  */
 import { alloc, free, usableSize } from "../base/memory";
-import { HEAT_PARTITION, LSM_CORRUPT, LSM_OUT_OF_MEMORY } from "./status";
+import { HEAT_FINGERPRINTS, HEAT_PARTITION, LSM_CORRUPT, LSM_OUT_OF_MEMORY } from "./status";
 import { COMPRESS_BYTES_MAX, storedBytes, storedRead } from "./stored";
 
 @unmanaged
@@ -44,13 +45,14 @@ export const BLOCK_HEADER_BYTES: u32 = 32;
 const FIRST_CHAINS: u32 = 256;
 const ROUNDS_MASK: u32 = 3;
 const HEAT_SHIFT: u32 = 2;
-const PIN: u32 = 16;
+const PIN: u32 = 32;
 const SLOT_USED: u32 = 1;
 /** Data blocks may keep the limit shifted right by this. */
 const DATA_SHARE_SHIFT: u64 = 3;
 
 const dataRing = changetype<Ring>(memory.data(16, 8));
 const metaRing = changetype<Ring>(memory.data(16, 8));
+const fingerprintRing = changetype<Ring>(memory.data(16, 8));
 
 let chains: u32 = 0;
 let chainCount: u32 = 0;
@@ -85,12 +87,16 @@ export function cacheSetDataLimit(bytes: f64): void {
   shrink();
 }
 
+function usedBytes(): u64 {
+  return dataRing.used + metaRing.used + fingerprintRing.used;
+}
+
 export function cacheUsed(): f64 {
-  return <f64>(dataRing.used + metaRing.used);
+  return <f64>usedBytes();
 }
 
 export function cacheCount(): u32 {
-  return dataRing.count + metaRing.count;
+  return dataRing.count + metaRing.count + fingerprintRing.count;
 }
 
 export function cacheHits(): f64 {
@@ -131,19 +137,20 @@ export function blockBytesOf(block: u32): u32 {
 // @ts-ignore: decorator
 @inline
 function heatOf(c: Cached): u32 {
-  return c.state >> HEAT_SHIFT & 3;
+  return c.state >> HEAT_SHIFT & 7;
 }
 
 /** The rounds of the hand that a block survives after a use. */
 // @ts-ignore: decorator
 @inline
 function roundsOf(heat: u32): u32 {
-  return heat == HEAT_PARTITION ? 1 : heat;
+  return heat == HEAT_PARTITION || heat == HEAT_FINGERPRINTS ? 1 : heat;
 }
 
 // @ts-ignore: decorator
 @inline
 function ringOf(c: Cached): Ring {
+  if (heatOf(c) == HEAT_FINGERPRINTS) return fingerprintRing;
   return heatOf(c) >= HEAT_PARTITION ? metaRing : dataRing;
 }
 
@@ -226,7 +233,7 @@ export function cacheUnpin(block: u32): void {
   c.state -= PIN;
   // A few huge values in a large cache would leave no memory for reading another.
   if (c.bytes > COMPRESS_BYTES_MAX && heatOf(c) < HEAT_PARTITION) cacheForget(block);
-  if (dataRing.used + metaRing.used > limit || dataRing.used > dataLimit) shrink();
+  if (usedBytes() > limit || dataRing.used > dataLimit) shrink();
 }
 
 /**
@@ -312,16 +319,18 @@ function drop(block: u32): void {
 function shrink(): void {
   shrinkRing(metaRing, limit - min<u64>(dataRing.used, limit >> DATA_SHARE_SHIFT));
   shrinkRing(dataRing, min<u64>(dataLimit, limit - min<u64>(metaRing.used, limit)));
+  shrinkRing(fingerprintRing, limit - min<u64>(dataRing.used + metaRing.used, limit));
 }
 
 function shrinkRing(ring: Ring, bytesMax: u64): void {
   // Five rounds find every block that is not pinned.
   let steps = <u64>ring.count * 5;
-  while (ring.used > bytesMax && steps-- != 0) {
+  for (let pinnedInARow: u32 = 0; ring.used > bytesMax && steps-- != 0 && pinnedInARow < ring.count;) {
     const block = ring.hand;
     const c = changetype<Cached>(block);
     ring.hand = c.ringNext;
-    if (c.state >= PIN) continue;
+    pinnedInARow = c.state >= PIN ? pinnedInARow + 1 : 0;
+    if (pinnedInARow != 0) continue;
     if (c.slot != 0 && load<u32>(c.slot) != block) {
       store<u32>(c.slot, block);
     } else if (c.state & ROUNDS_MASK) {

@@ -38,6 +38,7 @@ import {
   LINE_BYTES,
   PARTITION_LINES,
 } from "./filter";
+import { fingerprintOf, partitionHas } from "./fingerprints";
 import { Row, rowAdd, rowNew, rowTake, rowValue } from "./rows";
 import {
   corrupt,
@@ -47,10 +48,11 @@ import {
   LSM_CORRUPT,
   LSM_END,
   LSM_FOUND,
+  LSM_PRESENT,
   LSM_TOMBSTONE,
   need,
 } from "./status";
-import { Table, tableFillFilterSlot, tableFilterSlot } from "./table";
+import { foundFingerprints, Table, tableFillFilterSlot, tableFilterSlot, tableFindFingerprints } from "./table";
 import { findTable, isDropped, LEVELS, versionLevel } from "./version";
 
 const STAGE_TABLE: u32 = 0;
@@ -58,11 +60,14 @@ const STAGE_FILTER: u32 = 1;
 const STAGE_INDEX: u32 = 2;
 const STAGE_PARTITION: u32 = 3;
 const STAGE_DATA: u32 = 4;
+const STAGE_FINGERPRINTS: u32 = 5;
 
 @unmanaged
 class Lookup {
   /** The hash of the key for partitioned filters. */
   hash: u64;
+  /** A bit for each of the first tables of level 0 whose filter has ruled the key out. */
+  ruledOut: u64;
   version: u32;
   keyLength: u32;
   stage: u32;
@@ -79,6 +84,8 @@ class Lookup {
   valueLength: u32;
   /** The result of an earlier look-up of the key, or 0. */
   row: u32;
+  /** Whether PRESENT will do for a plain string. */
+  takesPresent: bool;
 }
 
 let lookups: u64 = 0;
@@ -117,7 +124,7 @@ export function lookupInit(): bool {
 }
 
 /** A look-up of a key, which is copied; 0 when out of memory. The version must stay. */
-export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
+export function lookupNew(version: u32, key: u32, keyLength: u32, takesPresent: bool): u32 {
   const ptr = alloc(offsetof<Lookup>() + keyLength);
   if (ptr == 0) return 0;
   memory.fill(ptr, 0, offsetof<Lookup>());
@@ -127,27 +134,44 @@ export function lookupNew(version: u32, key: u32, keyLength: u32): u32 {
   op.hash = xxh64(key, keyLength, FILTER_SEED);
   bytesCopy(ptr + offsetof<Lookup>(), key, keyLength);
   op.row = rowTake(version, <u32>op.hash, key, keyLength);
+  op.takesPresent = takesPresent;
+  if (op.row != 0 && !takesPresent && changetype<Row>(op.row).code == LSM_PRESENT) {
+    free(op.row);
+    op.row = 0;
+  }
   if (op.row != 0) return ptr;
   lookups++;
-  touchFilters(op);
+  askLevel0(op);
   return ptr;
 }
 
-/** Loads the key's filter line of each table in level 0, so that the CPU's cache misses overlap. */
-function touchFilters(op: Lookup): void {
-  const tables = versionLevel(op.version, 0);
-  const end = bufferData(tables) + bufferLength(tables);
+const ASKED_TABLES_MAX: u32 = 64;
+/** The key's line in the filter of each of those; 0 if it is not in the cache. */
+const lines: u32 = <u32>memory.data(ASKED_TABLES_MAX << 2, 4);
+
+/** Asks the cached filters of level 0. All lines are loaded first, so that the CPU's cache misses overlap. */
+function askLevel0(op: Lookup): void {
+  const tables = bufferData(versionLevel(op.version, 0));
+  const count = min<u32>(bufferLength(versionLevel(op.version, 0)) >> 2, ASKED_TABLES_MAX);
   let sum: u32 = 0;
-  for (let at = bufferData(tables); at != end; at += 4) {
-    const table = changetype<Table>(load<u32>(at));
-    if (table.filterLines == 0) continue;
+  for (let i: u32 = 0; i < count; i++) {
+    const table = changetype<Table>(load<u32>(tables + (i << 2)));
     const index = filterLineIndex(op.hash, table.filterLines);
-    const block = cachePeekSlot(tableFilterSlot(table, index / PARTITION_LINES));
-    if (block == 0) continue;
-    const line = blockData(block) + index % PARTITION_LINES * LINE_BYTES;
+    const block = table.filterLines == 0 ? 0 : cachePeekSlot(tableFilterSlot(table, index / PARTITION_LINES));
+    const line = block == 0 ? 0 : blockData(block) + index % PARTITION_LINES * LINE_BYTES;
+    store<u32>(lines + (i << 2), line);
     sum += load<u8>(line) + load<u8>(line, LINE_BYTES - 1);
   }
   keepLoads(sum);
+  for (let i: u32 = 0; i < count; i++) {
+    const table = changetype<Table>(load<u32>(tables + (i << 2)));
+    const line = load<u32>(lines + (i << 2));
+    if (line == 0 || filterLineMayHold(line, op.hash, table.filterProbes)) continue;
+    cacheFindInSlot(tableFilterSlot(table, filterLineIndex(op.hash, table.filterLines) / PARTITION_LINES));
+    op.ruledOut |= <u64>1 << i;
+    filterChecks++;
+    filterNegatives++;
+  }
 }
 
 /** Ends a look-up; its value is gone. */
@@ -164,7 +188,7 @@ export function lookupLeaveRow(ptr: u32): void {
   op.row = 0;
 }
 
-/** Keeps the result of `lookupRun`, which is FOUND, TOMBSTONE or END, for the next look-up of the key (rows.ts). */
+/** Keeps the result of `lookupRun`, which is FOUND, PRESENT, TOMBSTONE or END, for the next look-up of the key (rows.ts). */
 export function lookupKeep(ptr: u32, code: i32): void {
   const op = changetype<Lookup>(ptr);
   const key = ptr + offsetof<Lookup>();
@@ -180,7 +204,7 @@ export function lookupValueLength(ptr: u32): u32 {
   return changetype<Lookup>(ptr).valueLength;
 }
 
-/** FOUND, TOMBSTONE, END (in no table), NEED, CORRUPT or OUT_OF_MEMORY. */
+/** FOUND, PRESENT, TOMBSTONE, END (in no table), NEED, CORRUPT or OUT_OF_MEMORY. */
 export function lookupRun(ptr: u32): i32 {
   const op = changetype<Lookup>(ptr);
   if (op.row != 0) {
@@ -197,6 +221,12 @@ export function lookupRun(ptr: u32): i32 {
       if (code == LSM_END) continue;
       if (code != LSM_FOUND) return code;
     }
+    if (op.stage == STAGE_FINGERPRINTS) {
+      const code = tableFindFingerprints(table, filterLineIndex(op.hash, table.fingerprintPartitions));
+      if (code != LSM_FOUND) return code;
+      if (partitionHas(foundFingerprints, fingerprintOf(table.number, key, op.keyLength))) return LSM_PRESENT;
+      op.stage = STAGE_INDEX;
+    }
     if (op.stage == STAGE_INDEX) {
       const code = findHandle(op, table, key, table.indexOffset, table.indexStored, HEAT_META);
       if (code != LSM_FOUND) return code;
@@ -212,11 +242,12 @@ export function lookupRun(ptr: u32): i32 {
   }
 }
 
-/** After NEED of a block that cannot be read: true if that is a filter, which the look-up then does without. */
+/** After NEED of a block that cannot be read: true if that is a filter or has fingerprints, which the look-up then does without. */
 export function lookupSkipFilter(ptr: u32): bool {
   const op = changetype<Lookup>(ptr);
-  if (op.stage != STAGE_FILTER) return false;
-  changetype<Table>(op.table).usesFilter = false;
+  if (op.stage == STAGE_FILTER) changetype<Table>(op.table).usesFilter = false;
+  else if (op.stage == STAGE_FINGERPRINTS) changetype<Table>(op.table).usesFingerprints = false;
+  else return false;
   op.stage = STAGE_INDEX;
   return true;
 }
@@ -227,6 +258,7 @@ function nextTable(op: Lookup, key: u32): bool {
     if (op.level == LEVELS) return false;
     const tables = versionLevel(op.version, op.level);
     const count = bufferLength(tables) >> 2;
+    if (op.level == 0 && op.index < ASKED_TABLES_MAX) op.index += <u32>ctz(~(op.ruledOut >> op.index));
     let index = op.index;
     if (op.level != 0) {
       index = findTable(bufferData(tables), count, key, op.keyLength);
@@ -286,7 +318,7 @@ function askFilter(op: Lookup, table: Table, key: u32): i32 {
 function takeAnswer(op: Lookup, mayHold: bool): i32 {
   filterChecks++;
   if (mayHold) {
-    op.stage = STAGE_INDEX;
+    op.stage = op.takesPresent && changetype<Table>(op.table).usesFingerprints ? STAGE_FINGERPRINTS : STAGE_INDEX;
     return LSM_FOUND;
   }
   filterNegatives++;

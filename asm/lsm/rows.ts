@@ -16,7 +16,7 @@ export class Row {
   newer: u32;
   hash: u32;
   version: u32;
-  /** FOUND, TOMBSTONE or END. */
+  /** FOUND, PRESENT, TOMBSTONE or END. */
   code: i32;
   keyLength: u32;
   valueLength: u32;

@@ -17,6 +17,8 @@ export const LSM_OUTPUT: i32 = 3;
 export const LSM_SPLIT: i32 = 4;
 /** The slice is used up. */
 export const LSM_BUDGET: i32 = 5;
+/** The key is a plain string (fingerprints.ts), whose value was not read. */
+export const LSM_PRESENT: i32 = 6;
 export const LSM_OUT_OF_MEMORY: i32 = -1;
 export const LSM_NEED: i32 = -2;
 /** A block does not hold what it must; `failedTable` and `failedOffset` say which. */
@@ -33,6 +35,8 @@ export const HEAT_DATA: u32 = 1;
 export const HEAT_PARTITION: u32 = 2;
 /** A block that every lookup in its table needs: a top-level index, or a whole filter or index. */
 export const HEAT_META: u32 = 3;
+/** A partition of fingerprints. These get the room that all other blocks leave. */
+export const HEAT_FINGERPRINTS: u32 = 4;
 
 let table: u32 = 0;
 let offset: u32 = 0;

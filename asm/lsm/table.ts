@@ -24,8 +24,8 @@ import {
   cacheForgetSlot,
   cachePeek,
 } from "./cache";
-import { LINE_BYTES, PARTITION_STORED_BYTES } from "./filter";
-import { corrupt, HEAT_PARTITION, LSM_FOUND, need } from "./status";
+import { LINE_BYTES, PARTITION_BYTES, PARTITION_STORED_BYTES } from "./filter";
+import { corrupt, HEAT_FINGERPRINTS, HEAT_PARTITION, LSM_FOUND, need } from "./status";
 import { TRAILER_BYTES } from "./stored";
 
 @unmanaged
@@ -45,6 +45,10 @@ export class Table {
   filterPartitions: u32;
   filterLines: u32;
   filterProbes: u32;
+  /** They follow the filter. */
+  fingerprintPartitions: u32;
+  /** False without any, and once a lookup has failed to read one. */
+  usesFingerprints: bool;
   dropsApplied: u32;
   first: u32;
   firstLength: u32;
@@ -61,6 +65,7 @@ export function tableNew(
   filterOffset: u32,
   filterStored: u32,
   filterProbes: u32,
+  fingerprintPartitions: u32,
   dropsApplied: u32,
   first: u32,
   firstLength: u32,
@@ -91,6 +96,8 @@ export function tableNew(
     t.filterLines = lineBytes / LINE_BYTES;
     t.filterProbes = filterProbes;
   }
+  t.fingerprintPartitions = fingerprintPartitions;
+  t.usesFingerprints = fingerprintPartitions != 0;
   t.dropsApplied = dropsApplied;
   t.first = ptr + head;
   t.firstLength = firstLength;
@@ -106,6 +113,7 @@ export function tableFree(ptr: u32): void {
   const t = changetype<Table>(ptr);
   for (let i: u32 = 0; i < t.filterPartitions; i++) cacheForgetSlot(tableFilterSlot(t, i));
   if (t.filterStored != 0) cacheForget(cachePeek(t.number, t.filterOffset));
+  for (let i: u32 = 0; i < t.fingerprintPartitions; i++) cacheForget(cachePeek(t.number, fingerprintsOffset(t, i)));
   const index = cachePeek(t.number, t.indexOffset);
   if (index != 0 && t.isPartitioned) forgetIndexPartitions(t, index);
   cacheForget(index);
@@ -142,4 +150,20 @@ export function tableFillFilterSlot(t: Table, partition: u32): i32 {
   if (blockBytesOf(block) != stored - TRAILER_BYTES) return corrupt(t.number, offset);
   cacheFillSlot(tableFilterSlot(t, partition), block);
   return LSM_FOUND;
+}
+
+function fingerprintsOffset(t: Table, partition: u32): u32 {
+  return t.filterOffset + t.filterStored + partition * PARTITION_STORED_BYTES;
+}
+
+/** The bytes that `tableFindFingerprints` has found. */
+export let foundFingerprints: u32 = 0;
+
+/** Finds a partition of fingerprints in the cache: FOUND, NEED or CORRUPT. */
+export function tableFindFingerprints(t: Table, partition: u32): i32 {
+  const offset = fingerprintsOffset(t, partition);
+  const block = cacheFind(t.number, offset);
+  if (block == 0) return need(t.number, offset, PARTITION_STORED_BYTES, HEAT_FINGERPRINTS);
+  foundFingerprints = blockData(block);
+  return blockBytesOf(block) == PARTITION_BYTES ? LSM_FOUND : corrupt(t.number, offset);
 }

@@ -2,8 +2,8 @@
  * Writes a table: entries in, bytes of the file out. The host takes the bytes
  * from the buffer when there are enough, and when the table is finished.
  *
- *   table   data blocks | filter partitions | index partitions | top-level
- *           index | properties | footer
+ *   table   data blocks | filter partitions | fingerprint partitions |
+ *           index partitions | top-level index | properties | footer
  *   index partition  a block: a key at or above all of a data block and below
  *           all of the next -> varint offset, varint stored bytes, [summary]
  *   summary of a block with one large value, whose key is then the index's:
@@ -12,7 +12,8 @@
  *   properties  PROPERTIES_BYTES fixed, then the first key and the last key:
  *           u32 table number, u32 drops applied, u64 epoch from, u64 epoch to,
  *           u64 entries, u64 tombstones, u64 key bytes, u64 value bytes,
- *           u32 data blocks, u32 first key bytes, u32 last key bytes, u32 0
+ *           u32 data blocks, u32 first key bytes, u32 last key bytes,
+ *           u32 fingerprint partitions
  *   footer  FOOTER_BYTES: u32 filter offset, u32 filter stored bytes, the same
  *           of top-level index and properties, u32 table number, u32 format
  *           version, u32 filter probes, u32 crc32c of what is before, u64 magic
@@ -63,6 +64,7 @@ import {
   filterProbes,
   PARTITION_BYTES,
 } from "./filter";
+import { fingerprintOf, fingerprintPartitions, fingerprintsBuild, hasFingerprint, NOTE_BYTES } from "./fingerprints";
 import {
   LSM_DISORDER,
   LSM_END,
@@ -74,7 +76,7 @@ import { COMPRESS_BYTES_MAX, storedAppend, TRAILER_BYTES } from "./stored";
 import { varintWrite } from "./varint";
 import { xxh64 } from "../base/xxh64";
 
-export const FORMAT_VERSION: u32 = 2;
+export const FORMAT_VERSION: u32 = 3;
 /** "AiKvLSM" and the kind of file, as bytes. */
 export const TABLE_MAGIC: u64 = 0x544d534c764b6941;
 export const FOOTER_BYTES: u32 = 48;
@@ -92,6 +94,8 @@ export const ENTRY_BYTES_MAX: u32 = 1 << 30;
 /** A table ends before this even if asked to go on. */
 const TABLE_BYTES_MAX: u32 = 0x60000000;
 const PER_ENTRY_BYTES: u32 = 16;
+/** An entry is small up to the size of a block, shifted right by this. */
+const SMALL_SHIFT: u32 = 4;
 /** An entry gets a summary if its value is larger than this, and its key at most that long. */
 const SUMMARIZED_VALUE_BYTES: u32 = 16 << 10;
 const SUMMARIZED_KEY_BYTES_MAX: u32 = 1024;
@@ -100,6 +104,8 @@ const SUMMARIZED_KEY_BYTES_MAX: u32 = 1024;
 class TableWriter {
   number: u32;
   blockBytes: u32;
+  /** The limit of the present block for small entries with the next keys. After a large one, as a leaf before its deltas, it is higher. */
+  followerBytes: u32;
   compress: bool;
   bitsPerKey: u32;
   data: u32;
@@ -111,6 +117,8 @@ class TableWriter {
   fileBytes: u32;
   /** u64 each. */
   hashes: u32;
+  /** The notes of fingerprints.ts. */
+  notes: u32;
   firstKey: u32;
   lastKey: u32;
   /** The last data block, which is not in the index yet; stored bytes 0 is none. */
@@ -130,7 +138,7 @@ class TableWriter {
 }
 
 /**
- * A writer of table `number`, or 0 when out of memory. A block is ended before
+ * A writer of table `number`, or 0 when out of memory. A block is usually ended before
  * it is larger than `blockBytes`; `bitsPerKey` of 0 leaves the filter out.
  */
 export function tableWriterNew(
@@ -151,11 +159,12 @@ export function tableWriterNew(
   w.index = blockWriterNew(INDEX_RESTART_INTERVAL);
   w.out = bufferNew();
   w.hashes = bufferNew();
+  w.notes = bufferNew();
   w.firstKey = bufferNew();
   w.lastKey = bufferNew();
   w.summary = bufferNew();
   if (
-    w.data == 0 || w.index == 0 || w.out == 0 || w.hashes == 0 ||
+    w.data == 0 || w.index == 0 || w.out == 0 || w.hashes == 0 || w.notes == 0 ||
     w.firstKey == 0 || w.lastKey == 0 || w.summary == 0
   ) {
     tableWriterFree(ptr);
@@ -170,6 +179,7 @@ export function tableWriterFree(ptr: u32): void {
   blockWriterFree(w.index);
   bufferDelete(w.out);
   bufferDelete(w.hashes);
+  bufferDelete(w.notes);
   bufferDelete(w.firstKey);
   bufferDelete(w.lastKey);
   bufferDelete(w.summary);
@@ -197,10 +207,16 @@ export function tableWriterAdd(
     return LSM_DISORDER;
   }
   const more = keyLength + valueLength + PER_ENTRY_BYTES;
+  const isFollower = more <= w.blockBytes >> SMALL_SHIFT && keyLength == lastLength &&
+    commonPrefix(last, lastLength, key, keyLength) == keyLength - 1;
   if (
     changetype<BlockWriter>(w.data).count != 0 &&
-    blockWriterBytes(w.data) + more > w.blockBytes && !endBlock(w)
+    blockWriterBytes(w.data) + more > (isFollower ? w.followerBytes : w.blockBytes) && !endBlock(w)
   ) return LSM_OUT_OF_MEMORY;
+  if (changetype<BlockWriter>(w.data).count == 0) {
+    const keepsFollowers = more > w.blockBytes >> 1 && valueLength <= SUMMARIZED_VALUE_BYTES;
+    w.followerBytes = keepsFollowers ? more + (w.blockBytes >> 1) : w.blockBytes;
+  }
   if (w.pendingStored != 0 && !indexPending(w, key, keyLength)) {
     return LSM_OUT_OF_MEMORY;
   }
@@ -213,7 +229,14 @@ export function tableWriterAdd(
   ) return LSM_OUT_OF_MEMORY;
   if (w.bitsPerKey != 0) {
     if (!bufferReserve(w.hashes, 8)) return LSM_OUT_OF_MEMORY;
-    store<u64>(bufferTake(w.hashes, 8), xxh64(key, keyLength, FILTER_SEED));
+    const hash = xxh64(key, keyLength, FILTER_SEED);
+    store<u64>(bufferTake(w.hashes, 8), hash);
+    if (!deleted && hasFingerprint(key, keyLength, value, valueLength)) {
+      if (!bufferReserve(w.notes, NOTE_BYTES)) return LSM_OUT_OF_MEMORY;
+      const note = bufferTake(w.notes, NOTE_BYTES);
+      store<u64>(note, hash);
+      store<u64>(note, fingerprintOf(w.number, key, keyLength), 8);
+    }
   }
   w.entries++;
   if (deleted) w.tombstones++;
@@ -331,7 +354,7 @@ export function tableWriterFinish(ptr: u32, epochFrom: f64, epochTo: f64, dropsA
   if (changetype<BlockWriter>(w.data).count != 0 && !endBlock(w)) return false;
   if (w.pendingStored != 0 && !indexPending(w, 0, 0)) return false;
   w.filterOffset = w.fileBytes;
-  if (w.bitsPerKey != 0 && !storeFilter(w)) return false;
+  if (w.bitsPerKey != 0 && !(storeFilter(w) && storeFingerprints(w))) return false;
   const cursor = blockCursorNew();
   const partition = blockWriterNew(INDEX_RESTART_INTERVAL);
   const top = blockWriterNew(TOP_LEVEL_RESTART_INTERVAL);
@@ -350,13 +373,29 @@ function storeFilter(w: TableWriter): bool {
   const filter = alloc(bytes);
   if (filter == 0) return false;
   filterBuild(filter, bufferData(w.hashes), keys, w.bitsPerKey, FILTER_SEED);
-  let at = FILTER_HEADER_BYTES;
-  while (at < bytes && storePart(w, filter + at, min<u32>(bytes - at, PARTITION_BYTES), false) != 0) {
-    at += PARTITION_BYTES;
-  }
+  const isStored = storePartitions(w, filter + FILTER_HEADER_BYTES, bytes - FILTER_HEADER_BYTES);
   free(filter);
   w.filterStored = w.fileBytes - w.filterOffset;
-  return at >= bytes;
+  return isStored;
+}
+
+function storeFingerprints(w: TableWriter): bool {
+  const count = bufferLength(w.notes) / NOTE_BYTES;
+  if (count == 0) return true;
+  const bytes = fingerprintPartitions(count) * PARTITION_BYTES;
+  const partitions = alloc(bytes);
+  if (partitions == 0) return false;
+  fingerprintsBuild(partitions, bufferData(w.notes), count);
+  const isStored = storePartitions(w, partitions, bytes);
+  free(partitions);
+  return isStored;
+}
+
+function storePartitions(w: TableWriter, data: u32, bytes: u32): bool {
+  for (let at: u32 = 0; at < bytes; at += PARTITION_BYTES) {
+    if (storePart(w, data + at, min<u32>(bytes - at, PARTITION_BYTES), false) == 0) return false;
+  }
+  return true;
 }
 
 /** Cuts the index into partitions, and stores them and the top-level index. */
@@ -423,7 +462,7 @@ function storeProperties(
   store<u32>(p, w.blocks, 56);
   store<u32>(p, firstLength, 60);
   store<u32>(p, lastLength, 64);
-  store<u32>(p, 0, 68);
+  store<u32>(p, fingerprintPartitions(bufferLength(w.notes) / NOTE_BYTES), 68);
   bytesCopy(p + PROPERTIES_BYTES, bufferData(w.firstKey), firstLength);
   bytesCopy(p + PROPERTIES_BYTES + firstLength, bufferData(w.lastKey), lastLength);
   const offset = w.fileBytes;

@@ -39,7 +39,7 @@ import {
   LSM_OUT_OF_MEMORY,
   need,
 } from "./status";
-import { Table, tableFillFilterSlot, tableFilterSlot } from "./table";
+import { Table, tableFillFilterSlot, tableFilterSlot, tableFindFingerprints } from "./table";
 
 @unmanaged
 class Verify {
@@ -50,6 +50,7 @@ class Verify {
   /** A copy of the whole filter; 0 until it is being read. */
   filter: u32;
   partitionsCopied: u32;
+  fingerprintsRead: u32;
   entries: f64;
   tombstones: f64;
 }
@@ -95,6 +96,10 @@ export function verifyRun(ptr: u32): i32 {
   const table = changetype<Table>(v.table);
   if (table.filterStored != 0) {
     const code = table.isPartitioned ? copyPartitions(v, table) : copyFilter(v, table);
+    if (code != LSM_FOUND) return code;
+  }
+  for (; v.fingerprintsRead < table.fingerprintPartitions; v.fingerprintsRead++) {
+    const code = tableFindFingerprints(table, v.fingerprintsRead);
     if (code != LSM_FOUND) return code;
   }
   for (let i: u32 = 0; i < SLICE_ENTRIES; i++) {

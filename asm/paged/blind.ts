@@ -3,7 +3,7 @@
  * append to the chain of a clean leaf (chain.ts) while it has room, and otherwise change the
  * leaf. A seek for such a change may leave its cursor above the leaf, where it cannot read.
  */
-import { chainIsCold, DELTA_INSERTS, DELTA_REMOVES, deltaAdded } from "./chain";
+import { chainIsCold, DELTA_INSERTS, DELTA_REMOVES, deltaAdded, hasManyDeltas } from "./chain";
 import { frameIsDirty } from "./checkpoint";
 import { cursorLeaf, cursorSeekLeaf, cursorTree, pathIndex, treeProbe, treeProbeChild, treeSeek, treeSeekChild } from "./cursor";
 import { FRAME_DELTA, frameBlock, frameFind, frameFree, frameSet } from "./frame";
@@ -11,6 +11,7 @@ import { treeInsert } from "./insert";
 import {
   CHAIN_PAGES,
   chainStart,
+  HEAD_DELTAS,
   RECORDS_MAX,
   treeHeight,
   treeIsChained,
@@ -85,6 +86,20 @@ function isAboveLeaf(cursor: u32): bool {
   return cursorLeaf(cursor) == 0 && treeHeight(cursorTree(cursor)) != 0;
 }
 
+let isConsolidationDue: bool = false;
+
+/** Whether a value has had many deltas since the last call. */
+export function takeConsolidationDue(): bool {
+  const wasDue = isConsolidationDue;
+  isConsolidationDue = false;
+  return wasDue;
+}
+
+function countDelta(value: u32): void {
+  if (hasManyDeltas(value)) isConsolidationDue = true;
+  else store<u32>(value, load<u32>(value, HEAD_DELTAS) + 1, HEAD_DELTAS);
+}
+
 /** Appends a delta to the chain below the cursor. */
 function append(cursor: u32, kind: u8, number: u64, name: u32, length: u32, value: u32, valueLength: u32): void {
   const tree = cursorTree(cursor);
@@ -103,6 +118,7 @@ function append(cursor: u32, kind: u8, number: u64, name: u32, length: u32, valu
   memory.copy(to, value, valueLength);
   store<u8>(to + valueLength, kind);
   deltaAdded(tree, link, frame);
+  countDelta(treeValue(tree));
   child.link = link;
   const sign = kind == DELTA_INSERTS ? 1 : -1;
   pathAddCount(cursor, 1, sign);

@@ -10,10 +10,13 @@
  * 3. A leaf in memory has its deltas applied. It is still clean, since it can be built again.
  * 4. A dirty leaf has no deltas, and neither has a root.
  */
+import { memoryNearLimit } from "../base/memory";
 import { frameIsDirty } from "./checkpoint";
-import { frameBlock, frameFind, frameFree, frameLength, frameResize } from "./frame";
-import { CHAIN_PAGES, chainStart, HEAD_NEXT_PAGE, treeIsChained, treeKeyBytes, treeValue } from "./layout";
+import { hasRoomForChanges } from "./evict";
+import { FRAME_LONG_CHAIN, frameBlock, frameFind, frameFree, frameHas, frameLength, frameResize, frameSet } from "./frame";
+import { CHAIN_PAGES, chainStart, HEAD_DELTAS, HEAD_NEXT_PAGE, pagedTree, TREE_SIZE, treeIsChained, treeKeyBytes, treePageBytes, treeValue } from "./layout";
 import {
+  childOf,
   isExact,
   pageInsert,
   pageIsSound,
@@ -25,7 +28,7 @@ import {
   recordNameLength,
   recordNumber,
 } from "./page";
-import { pageDelete, pageNew, pageNewAt, pageRead } from "./pool";
+import { pageDelete, pageNew, pageNewAt, pageRead, pageWrite } from "./pool";
 
 export const DELTA_REMOVES: u8 = 0;
 export const DELTA_INSERTS: u8 = 1;
@@ -44,6 +47,12 @@ export function treePageNew(tree: u32, level: u32, length: u32): u32 {
   const number = chainStart(load<u64>(value, HEAD_NEXT_PAGE) + CHAIN_PAGES - 1);
   store<u64>(value, number + CHAIN_PAGES, HEAD_NEXT_PAGE);
   return pageNewAt(value, number, length);
+}
+
+/** Whether a value has taken about two deltas for each leaf of its first tree. */
+export function hasManyDeltas(value: u32): bool {
+  const tree = pagedTree(value, 0);
+  return <u64>load<u32>(value, HEAD_DELTAS) * treePageBytes(tree, 0) > load<u64>(tree, TREE_SIZE) << 1;
 }
 
 /** Whether a page would have to be fetched from the store. */
@@ -108,4 +117,27 @@ export function deltasDelete(tree: u32, link: u64, level: u32): u64 {
   const page = linkedPage(tree, link, level);
   for (; link != page; link--) pageDelete(treeValue(tree), link);
   return page;
+}
+
+/** Replaces the chain at an index of an inner page with its leaf, which is in memory. */
+export function consolidate(tree: u32, parent: u32, index: u32, leaf: u32): void {
+  pageWrite(parent);
+  const child = childOf(frameBlock(parent), index);
+  const link = child.link;
+  pageWrite(leaf);
+  frameSet(leaf, FRAME_LONG_CHAIN, false);
+  child.link = load<u64>(leaf);
+  deltasDelete(tree, link, 0);
+}
+
+/** The value whose reads consolidate long chains, or 0. A key of a database must hold it, and no undo log be open. */
+let consolidated: u32 = 0;
+
+export function consolidateReadsOf(value: u32): void {
+  consolidated = value;
+}
+
+/** Whether a cursor that enters a leaf is to consolidate it. The records stay as they are, so that is no change of the key. */
+export function isConsolidatedByRead(tree: u32, leaf: u32): bool {
+  return frameHas(leaf, FRAME_LONG_CHAIN) && treeValue(tree) == consolidated && hasRoomForChanges() && !memoryNearLimit();
 }

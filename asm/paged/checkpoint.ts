@@ -53,7 +53,7 @@ const record: u32 = <u32>memory.data(32, 8);
 
 export let period: u32 = 2;
 /** The last period that the running checkpoint writes; 0 if none is running. */
-let leavingPeriod: u32 = 0;
+export let leavingPeriod: u32 = 0;
 /** The last period that the store has. */
 let storedPeriod: u32 = 0;
 /** Whether the running checkpoint still takes pages, and whether it has missed one. */
@@ -80,11 +80,15 @@ export function deletedAdd(): void {
   deletedCount++;
 }
 
+export function pageKeyWrite(to: u32, id: u64, number: u64): void {
+  store<u32>(to, bswap<u32>(SPACE_OF_PAGES));
+  store<u64>(to, bswap<u64>(id), 4);
+  store<u64>(to, bswap<u64>(number), 12);
+}
+
 /** The key of a page, valid until the next call. */
 export function pageKey(id: u64, number: u64): u32 {
-  store<u32>(record, bswap<u32>(SPACE_OF_PAGES), 8);
-  store<u64>(record, bswap<u64>(id), 12);
-  store<u64>(record, bswap<u64>(number), 20);
+  pageKeyWrite(record + 8, id, number);
   return record + 8;
 }
 

@@ -16,9 +16,9 @@
  * The spare words of the two lowest levels have the leaves crossed since the last seek, and
  * 1 if the last was crossed backwards.
  */
-import { chainIsCold, deltasApply, deltasRead, linkedPage } from "./chain";
+import { chainIsCold, consolidate, deltasApply, deltasRead, isConsolidatedByRead, linkedPage } from "./chain";
 import { holderAdd, operationBegin } from "./evict";
-import { frameBlock, frameFree, frameLength, frameOnProbation, frameResize } from "./frame";
+import { FRAME_LONG_CHAIN, frameBlock, frameFree, frameLength, frameOnProbation, frameResize, frameSet } from "./frame";
 import { hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "./host";
 import {
   HEIGHT_MAX,
@@ -52,6 +52,8 @@ export const CURSOR_BYTES: u32 = 16 + HEIGHT_MAX * 16;
 
 const LEAVES_CROSSED: u32 = 28;
 const MOVES_BACK: u32 = 44;
+/** A single delta costs later reads less than its leaf costs to write. */
+const LONG_CHAIN_DELTAS: u64 = 2;
 
 // ------------------------------------------------------------ for this folder
 
@@ -138,6 +140,7 @@ function fetchChain(tree: u32, link: u64, count: u32, isOptional: bool): u32 {
   const frame = bytes == 0 ? 0 : treePage(tree, linkedPage(tree, link, 0), 0, ANY_COUNT, isOptional);
   if (frame == 0) return 0;
   if (!frameResize(frame, frameLength(frame) + bytes)) return reject(frame, PAGE_NO_MEMORY, isOptional);
+  frameSet(frame, FRAME_LONG_CHAIN, link - load<u64>(frame) >= LONG_CHAIN_DELTAS);
   const isValid = deltasApply(tree, link, frame) && hasCount(tree, frameBlock(frame), count);
   return isValid ? frame : reject(frame, PAGE_CORRUPT, isOptional);
 }
@@ -163,6 +166,9 @@ export function pathFrame(cursor: u32, level: u32): u32 {
 function enter(cursor: u32, level: u32, number: u64, count: u32): u32 {
   const frame = treePage(cursorTree(cursor), number, level, count, false);
   pathSet(cursor, level, frame);
+  if (number != load<u64>(frame) && isConsolidatedByRead(cursorTree(cursor), frame)) {
+    consolidate(cursorTree(cursor), pathFrame(cursor, 1), pathIndex(cursor, 1), frame);
+  }
   return frameBlock(frame);
 }
 

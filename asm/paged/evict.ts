@@ -8,7 +8,7 @@
  */
 import { heapBytes, memoryDataFree, memoryHeadroom } from "../base/memory";
 import { countedBytes } from "../base/temporary";
-import { changedBytes, frameRequeue, parkedAdd, parkedBytes } from "./checkpoint";
+import { changedBytes, frameRequeue, leavingPeriod, parkedAdd, parkedBytes } from "./checkpoint";
 import {
   blockBytes,
   CHANGED,
@@ -63,6 +63,11 @@ export function pagesSetBudget(bytesMax: f64, kept: f64): void {
 /** Whether even a running command must give memory back. */
 export function memoryIsOverBudget(): bool {
   return countedBytes() > commandBytesMax;
+}
+
+/** Whether reads may dirty pages: just far enough for a checkpoint to begin, and not while it runs, so no writer stalls. */
+export function hasRoomForChanges(): bool {
+  return leavingPeriod == 0 && changedBytes * 3 < <i64>commandBytesMax;
 }
 
 /** Bytes of memory that the pool takes. */

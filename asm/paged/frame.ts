@@ -46,6 +46,8 @@ export const FRAME_REFERENCED: u32 = 8;
 export const FRAME_ON_PROBATION: u32 = 16;
 /** The page was made as a delta (chain.ts). */
 export const FRAME_DELTA: u32 = 32;
+/** The leaf was fetched with so many deltas that a reader should consolidate them. */
+export const FRAME_LONG_CHAIN: u32 = 64;
 
 const sentinels: u32 = <u32>memory.data(8 * 32, 8);
 /** Pages that the store has as they are. */

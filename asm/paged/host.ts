@@ -5,13 +5,20 @@ export const PAGE_NO_MEMORY: u32 = 0;
 export const PAGE_CORRUPT: u32 = 1;
 export const PAGE_TOO_MANY: u32 = 2;
 
+/** The urgency of a page. One that is probed is optional, but its command waits for the device. */
+export const PAGE_NEEDED: u32 = 0;
+export const PAGE_OPTIONAL: u32 = 1;
+export const PAGE_PROBED: u32 = 2;
+/** In place of the length of a probed page. */
+export const PAGE_AWAITED: i32 = -2;
+
 /**
  * Reads a page to where `pageRoom` says, and returns its length, or -1 if the store
  * has none. An unreadable store throws, unless the page is optional.
  */
 // @ts-ignore: declared by the host
 @external("host", "fetchPage")
-export declare function hostFetchPage(key: u32, reader: u32, isOptional: bool): i32;
+export declare function hostFetchPage(key: u32, reader: u32, urgency: u32): i32;
 
 /** Throws the error of a PAGE_* code. */
 // @ts-ignore: declared by the host

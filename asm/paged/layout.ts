@@ -3,7 +3,7 @@
  * pages (docs/internals/decisions/0061-paged-values.md). An entry with ENCODING_PAGED
  * points to it. The store has the first STORED_BYTES (docs/internals/formats/pages.md).
  *
- *   head, 128 bytes                      tree, 24 bytes
+ *   head, 136 bytes                      tree, 24 bytes
  *   +0   u64 ID of the value             +0  u64 root page; 0 if the tree is empty
  *   +8   u64 next page number            +8  u64 bytes of the records, about
  *   +16  two trees                       +16 u32 records
@@ -14,13 +14,14 @@
  *   +116 u32 tag of its type
  *   +120 u32 1 if freeing it does not delete the value
  *   +124 u32 its frozen view, or 0
+ *   +128 u32 its deltas since the last pass of keyspace/consolidation.ts, +132 u32 the rank of that
  *
  * In a frozen view (frozen.ts), +108 is the head of the live value, and +120 is 1 once
  * that has been freed.
  */
 import { ENCODING_PAGED, entryIsPaged, TAG_COUNT, tagIndex, valuePtr } from "../keyspace/entry";
 
-export const HEAD_BYTES: u32 = 128;
+export const HEAD_BYTES: u32 = 136;
 export const STORED_BYTES: u32 = 104;
 export const HEAD_NEXT_PAGE: u32 = 8;
 export const HEAD_REST: u32 = 104;
@@ -29,6 +30,8 @@ export const HEAD_FRAMES: u32 = 112;
 export const HEAD_TAG: u32 = 116;
 export const HEAD_IS_UNLOADED: u32 = 120;
 export const HEAD_FROZEN: u32 = 124;
+export const HEAD_DELTAS: u32 = 128;
+export const HEAD_CONSOLIDATED: u32 = 132;
 
 const HEAD_TREES: u32 = 16;
 const HEAD_OWN: u32 = 64;

@@ -1,6 +1,6 @@
 /** Steps that insertions and removals share, on the path of a cursor. */
 import { put32, put64, put8, undoHasWord, undoOpen, undoReserve } from "../keyspace/undo";
-import { deltasDelete } from "./chain";
+import { consolidate } from "./chain";
 import { cursorTree, pathFrame, pathIndex, pathPage } from "./cursor";
 import { operationBegin } from "./evict";
 import { frameBlock } from "./frame";
@@ -14,7 +14,7 @@ import {
   treeIsCounted,
   treeLength,
 } from "./layout";
-import { childAt, childOf, childPage } from "./page";
+import { childAt, childPage } from "./page";
 import { pageWrite } from "./pool";
 
 /** Starts a change: brings the cursor's path from a level up into memory, so that nothing fails halfway. */
@@ -31,17 +31,8 @@ export function changeBegin(cursor: u32): void {
   if (!treeIsChained(tree) || treeHeight(tree) < 2) return;
   const index = pathIndex(cursor, 1);
   if (childPage(frameBlock(pathFrame(cursor, 1)), index) != pathPage(cursor, 0)) {
-    consolidate(cursor, index, pathFrame(cursor, 0));
+    consolidate(tree, pathFrame(cursor, 1), index, pathFrame(cursor, 0));
   }
-}
-
-/** Replaces the chain at an index of the path's lowest inner page with its leaf, which is in memory. */
-export function consolidate(cursor: u32, index: u32, leaf: u32): void {
-  const child = childOf(frameBlock(pathWrite(cursor, 1)), index);
-  const link = child.link;
-  pageWrite(leaf);
-  child.link = load<u64>(leaf);
-  deltasDelete(cursorTree(cursor), link, 0);
 }
 
 /** The frame of the page on the path at a level, ready to be changed. */

@@ -53,7 +53,16 @@ import {
   frameSet,
 } from "./frame";
 import { frozenKeep, frozenSource } from "./frozen";
-import { hostFetchPage, hostPageFailed, PAGE_CORRUPT, PAGE_NO_MEMORY } from "./host";
+import {
+  hostFetchPage,
+  hostPageFailed,
+  PAGE_AWAITED,
+  PAGE_CORRUPT,
+  PAGE_NEEDED,
+  PAGE_NO_MEMORY,
+  PAGE_OPTIONAL,
+  PAGE_PROBED,
+} from "./host";
 import { chainStart, HEAD_NEXT_PAGE, HEAD_READER, pagedId } from "./layout";
 import { swapOut, swapRead } from "./swap";
 import { pagesInTier } from "./tier_swap";
@@ -62,6 +71,15 @@ import { pagesInTier } from "./tier_swap";
 export let arriving: u32 = 0;
 /** Whether the last read came from the store, so that its caller should validate the page. */
 export let pageIsFetched: bool = false;
+
+/** Whether optional pages that need the device are to be waited for, and whether one has been since. */
+let mayAwait: bool = false;
+export let pageIsAwaited: bool = false;
+
+export function pagesAwait(isOn: bool): void {
+  mayAwait = isOn;
+  pageIsAwaited = false;
+}
 
 /** Where the host puts the page that it has found; 0 when out of memory. */
 export function pageRoom(length: u32): u32 {
@@ -101,9 +119,10 @@ function bringIn(value: u32, number: u64, isOptional: bool): u32 {
   } else {
     arriving = frame;
     const key = pageKey(pagedId(value), number);
-    if (hostFetchPage(key, load<u32>(value, HEAD_READER), isOptional) < 0) {
-      return fail(PAGE_CORRUPT, isOptional);
-    }
+    const urgency = !isOptional ? PAGE_NEEDED : mayAwait ? PAGE_PROBED : PAGE_OPTIONAL;
+    const length = hostFetchPage(key, load<u32>(value, HEAD_READER), urgency);
+    if (length == PAGE_AWAITED) pageIsAwaited = true;
+    if (length < 0) return fail(PAGE_CORRUPT, isOptional);
     frameDropSwapped(frame);
     pageIsFetched = true;
   }

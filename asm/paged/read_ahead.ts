@@ -4,8 +4,9 @@
  * read-ahead of files, the window grows with the distance that the walk has come.
  */
 import { linkedPage, pageIsCold } from "./chain";
+import { PAGE_KEY_BYTES, pageKeyWrite } from "./checkpoint";
 import { cursorLeavesCrossed, cursorMovesBack, cursorTree, fetchedLink, movingCursor, pathIndex, pathPage } from "./cursor";
-import { FRAME_VALUE, frameBlock, frameFind, frameLength } from "./frame";
+import { FRAME_VALUE, frameBlock, frameFind, frameId, frameLength } from "./frame";
 import { CHAIN_PAGES, chainStart, HEAD_READER, treeKeyBytes, treeValue } from "./layout";
 import { childPage, pageCount, pageIsSound, pageLevel } from "./page";
 import { arriving } from "./pool";
@@ -29,7 +30,7 @@ function parentOfArriving(value: u32): u32 {
   return linkedPage(cursorTree(cursor), link, 0) <= number && number <= link ? page : 0;
 }
 
-/** During `hostFetchPage`: lists the pages to read ahead for `pageAheadAt`, and returns their count. */
+/** During `hostFetchPage`: lists the pages to read ahead for `pageAheadKey`, and returns their count. */
 export function pagesAhead(): u32 {
   const value = load<u32>(arriving, FRAME_VALUE);
   // A value with a reader is being exported, so all of it will be read.
@@ -60,6 +61,10 @@ export function pagesOfChain(): u32 {
   return count;
 }
 
-export function pageAheadAt(index: u32): f64 {
-  return <f64>load<u64>(numbers + (index << 3));
+const aheadKey: u32 = <u32>memory.data(PAGE_KEY_BYTES, 8);
+
+/** The key of a listed page, valid until the next call. */
+export function pageAheadKey(index: u32): u32 {
+  pageKeyWrite(aheadKey, frameId(arriving), load<u64>(numbers + (index << 3)));
+  return aheadKey;
 }

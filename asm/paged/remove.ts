@@ -3,7 +3,7 @@
  * with a neighbor if they fit into one. Afterwards the cursor must seek again.
  */
 import { put64, undoReserve } from "../keyspace/undo";
-import { deltasDelete, linkedPage } from "./chain";
+import { consolidate, deltasDelete, linkedPage } from "./chain";
 import {
   ANY_COUNT,
   cursorLeaf,
@@ -38,7 +38,7 @@ import {
   SLOT_BYTES,
   spanBytes,
 } from "./page";
-import { changeBegin, consolidate, pathAddCount, pathWrite, treeAddBytes, treeSetRoot } from "./path";
+import { changeBegin, pathAddCount, pathWrite, treeAddBytes, treeSetRoot } from "./path";
 import { pageDelete, pageResize, pageWrite } from "./pool";
 
 /** Moves the records of the child at an index of the path's page at `level` + 1 to the child before it. */
@@ -71,7 +71,7 @@ function tryMerge(cursor: u32, level: u32, neighbor: u32): bool {
   const own = pathFrame(cursor, level);
   const limit = treePageBytes(tree, level);
   if (other == 0 || frameLength(own) + frameLength(other) > limit - (limit >> 3)) return false;
-  if (childPage(parent, neighbor) != load<u64>(other)) consolidate(cursor, neighbor, other);
+  if (childPage(parent, neighbor) != load<u64>(other)) consolidate(tree, pathFrame(cursor, level + 1), neighbor, other);
   const index = pathIndex(cursor, level + 1);
   if (neighbor < index) merge(cursor, level, index, other, own);
   else merge(cursor, level, neighbor, own, other);

@@ -1,12 +1,7 @@
 /** Keys of the LSM store as records of RDB, without making entries of them. */
 import { idleOf, lfuDecayed } from "../keyspace/clock";
-import {
-  storedType,
-  VALUE_EXPIRES,
-  VALUE_HEAD_BYTES,
-  VALUE_PAGED,
-  VALUE_TIMES,
-} from "../keyspace/cold_value";
+import { storedType } from "../keyspace/cold_value";
+import { VALUE_EXPIRES, VALUE_HEAD_BYTES, VALUE_PAGED, VALUE_TIMES } from "../keyspace/stored_layout";
 import { entryOfStored } from "../keyspace/cold_decode";
 import { ENCODING_INT } from "../keyspace/entry";
 import { entryFree } from "../keyspace/entry_value";

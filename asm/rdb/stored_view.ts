@@ -9,7 +9,7 @@
 import { alloc, free } from "../base/memory";
 import { frequency, idleSeconds } from "../keyspace/clock";
 import { entryOfStored } from "../keyspace/cold_decode";
-import { VALUE_PAGED } from "../keyspace/cold_value";
+import { VALUE_PAGED } from "../keyspace/stored_layout";
 import {
   ENCODING_PAGED,
   entryExpires,

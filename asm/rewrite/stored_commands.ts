@@ -1,6 +1,7 @@
 /** Keys of the LSM store as the commands that make them again. */
 import { entryOfStored } from "../keyspace/cold_decode";
-import { storedIsDocument, VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
+import { storedIsDocument } from "../keyspace/cold_value";
+import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../keyspace/stored_layout";
 import { entryFree } from "../keyspace/entry_value";
 import { problemReset } from "../rdb/problem";
 import { commandsText, commandsWrite } from "./record";

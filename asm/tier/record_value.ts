@@ -1,7 +1,8 @@
 /** Records (record.ts) made of entries, and entries made of records. */
 import { alloc, allocBuffer, allocTight, free } from "../base/memory";
 import { entryOfStored } from "../keyspace/cold_decode";
-import { coldWriteValue, VALUE_ACCESS, VALUE_HEAD_BYTES } from "../keyspace/cold_value";
+import { coldWriteValue } from "../keyspace/cold_value";
+import { VALUE_ACCESS, VALUE_HEAD_BYTES } from "../keyspace/stored_layout";
 import {
   entryBody,
   entryBodyBytes,

@@ -27,10 +27,15 @@ export interface PositionedFile {
   /** {@linkcode readAt} while the process goes on; any number at a time. */
   readAtInBackground(bytes: Uint8Array, offset: number): Promise<number>;
   /**
-   * Fills all of `bytes` from the page cache. False if that needs a device, or fails for
+   * Fills `length` bytes of `target`, from `at` on, from the page cache. False if that needs a device, or fails for
    * any other reason, which {@linkcode readAt} reports. Absent where the system cannot tell.
    */
-  readCachedAt?(bytes: Uint8Array, offset: number): boolean;
+  readCachedAt?(
+    target: Uint8Array,
+    at: number,
+    length: number,
+    offset: number,
+  ): boolean;
   /** Has the device begin to read a range into the page cache. */
   readAhead?(offset: number, length: number): void;
   /**
@@ -44,10 +49,15 @@ export interface PositionedFile {
 
 /** Takes the result of {@linkcode PositionedFile.readDirect}. */
 export interface DirectReader {
-  /** Where the bytes are to be put, just before `end`. */
-  room(): Uint8Array;
-  /** @param isRead false if the read has failed, for a reason that `readAt` reports */
-  end(isRead: boolean): void;
+  /**
+   * @param bytes valid during the call, with the wanted ones from `start` on; undefined if the read has
+   * failed, for a reason that `readAt` reports
+   */
+  readonly onRead: (
+    reader: DirectReader,
+    bytes: Uint8Array | undefined,
+    start: number,
+  ) => void;
 }
 
 /**
@@ -141,6 +151,8 @@ export interface Files {
   open(path: string, options: OpenOptions): OpenFile;
   openToRead(path: string): ReadableFile;
   openPositioned(path: string): PositionedFile;
+  /** Has the system read what it needs to open a file, so that this waits for no device. It never rejects. */
+  prepareOpen?(path: string): Promise<unknown>;
   /** A file that replaces another gets its mode, and its owner and group if that is permitted. */
   rename(from: string, to: string): void;
   /** The file that a symbolic link finally leads to; undefined if the path is no such link. */

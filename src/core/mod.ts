@@ -39,10 +39,8 @@ const MAXIMUM_PAGES = 65536;
  */
 export interface ColdStore {
   readonly pages: PageHost;
-  /** Looks up a key of the store; the length of its value, now at `coldRoom`, or -1. */
-  fetch(keyPtr: number, keyLength: number): number;
-  /** Starts the reads that `fetch` needs; true if the command is to wait for them. */
-  prefetch(keyPtr: number, keyLength: number): boolean;
+  /** Looks up a key of the store; asm/keyspace/cold_fetch.ts has the flags and results. */
+  fetch(keyPtr: number, keyLength: number, flags: number): number;
   /** Stores the document of a text; its entry, or 0 when out of memory. */
   fetchDocument(
     db: number,
@@ -66,7 +64,7 @@ export interface FetchErrors {
 
 /** The host's functions for paged values; asm/paged/host.ts describes each function. */
 export interface PageHost {
-  fetchPage(keyPtr: number, reader: number, isOptional: boolean): number;
+  fetchPage(keyPtr: number, reader: number, urgency: number): number;
   swapOut(ptr: number, length: number): number;
   swapIn(ptr: number, length: number, offset: number): boolean;
   pagingDue(): void;
@@ -187,13 +185,12 @@ export class Core {
       documentPiece: (head, ptr, length, isFirst, isLast) =>
         core.documentPiece(head, ptr, length, isFirst, isLast),
       announceJson: () => core.announceJson(),
-      fetch: (key, length) => core.cold!.fetch(key, length),
-      prefetch: (key, length) => core.cold!.prefetch(key, length),
+      fetch: (key, length, flags) => core.cold!.fetch(key, length, flags),
       fetchDocument: (db, key, keyLength, text, length) =>
         core.cold!.fetchDocument(db, key, keyLength, text, length),
       fetchFailed: (problem) => core.cold!.fetchFailed(problem),
-      fetchPage: (key, reader, isOptional) =>
-        core.cold!.pages.fetchPage(key, reader, isOptional !== 0),
+      fetchPage: (key, reader, urgency) =>
+        core.cold!.pages.fetchPage(key, reader, urgency),
       pageFailed: (code) => {
         throw core.fetchErrors!.ofPage(code);
       },

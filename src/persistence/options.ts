@@ -42,7 +42,7 @@ export const PERSISTENCE_OPTIONS = [
     "lsm-block-cache-size",
     0n,
     [0n, 3n << 30n],
-    "Size of the LSM engine's block cache. It counts towards `maxmemory`. With 0, the size follows `maxmemory`, and the cache holds almost only filters and indexes.",
+    "Size of the LSM engine's block cache. It counts towards `maxmemory`. With 0, the size follows `maxmemory`, and the cache holds almost only filters, indexes and fingerprints.",
     { form: "memory", isImmutable: true, since: "aikv" },
   ),
   option.number(

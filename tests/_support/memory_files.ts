@@ -93,6 +93,8 @@ export class MemoryFiles implements Files {
   isCached: ((path: string, offset: number) => boolean) | undefined = undefined;
   /** Whether misses are read past the page cache, or by the fallback. */
   hasDirectReads = true;
+  /** Hears of each read in the background that goes through the page cache. */
+  onBackgroundRead: (offset: number) => void = () => {};
   /** Syncs in the background do not end before this does. */
   syncGate: Promise<void> = Promise.resolve();
   /** A write or sync in the background waits for the promise that this returns, if any. */
@@ -467,7 +469,8 @@ class MemoryPositionedFile implements PositionedFile {
   ) {
     if (files.isCached === undefined) return;
     this.readAhead = (offset) => void files.isCached!(path, offset);
-    this.readCachedAt = (bytes, offset) => {
+    this.readCachedAt = (target, at, length, offset) => {
+      const bytes = target.subarray(at, at + length);
       const end = offset + bytes.length;
       if (end > inode.length || !files.isCached!(path, offset)) return false;
       bytes.set(inode.bytes.subarray(offset, end));
@@ -485,8 +488,13 @@ class MemoryPositionedFile implements PositionedFile {
     return count;
   }
 
-  async readAtInBackground(bytes: Uint8Array, offset: number): Promise<number> {
+  async readAtInBackground(
+    bytes: Uint8Array,
+    offset: number,
+    isDirect = false,
+  ): Promise<number> {
     await this.files.readGate;
+    if (!isDirect) this.files.onBackgroundRead(offset);
     this.files.backgroundReads++;
     return this.readAt(bytes, offset);
   }
@@ -494,10 +502,11 @@ class MemoryPositionedFile implements PositionedFile {
   readDirect(offset: number, length: number, reader: DirectReader): boolean {
     if (!this.files.hasDirectReads) return false;
     const bytes = new Uint8Array(length);
-    this.readAtInBackground(bytes, offset).catch(() => 0).then((count) => {
-      if (count === length) reader.room().set(bytes);
-      reader.end(count === length);
-    });
+    this.readAtInBackground(bytes, offset, true).catch(() => 0).then(
+      (count) => {
+        reader.onRead(reader, count === length ? bytes : undefined, 0);
+      },
+    );
     return true;
   }
 

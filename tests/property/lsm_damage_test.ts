@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { Buffer } from "node:buffer";
 import { type PlainValue, ReplyError } from "../_support/mod.ts";
 import {
-  simulate,
   type SimulatedServer,
+  simulateOnDevice,
   type World,
 } from "../_support/simulation/mod.ts";
 import {
@@ -24,6 +24,8 @@ import { randomCommand } from "./_script_commands.ts";
 import { inWorlds } from "./_worlds.ts";
 
 const KEYS = 20;
+/** With this option, a string has no fingerprint, so SET has to read it. */
+const EXPIRING = ["EX", "100000"];
 
 /** Keys `k0`… and `bad` on disk, each in a block of its own; that of `bad` is corrupt. */
 async function damaged(world: World, settings = "", ...options: string[]) {
@@ -49,8 +51,8 @@ function logged({ log }: SimulatedServer, pattern: RegExp): number {
 }
 
 Deno.test("every command that needs a corrupt key gets an error, and its neighbours their replies", () =>
-  simulate(async (world) => {
-    const { server, values } = await damaged(world);
+  simulateOnDevice(async (world) => {
+    const { server, values } = await damaged(world, "", ...EXPIRING);
     await server.call("RPUSH", "list", "a");
     const commands = [
       ...["GET bad", "STRLEN bad", "TTL bad", "EXISTS k1 bad", "TYPE bad"],
@@ -109,8 +111,9 @@ for (
   ] as const
 ) {
   Deno.test(`${command} gets rid of a corrupt key for good`, () =>
-    simulate(async (world) => {
-      const { server } = await damaged(world);
+    simulateOnDevice(async (world) => {
+      const options = world.random.chance(0.5) ? EXPIRING : [];
+      const { server } = await damaged(world, "", ...options);
       assert.equal(await server.call(...command.split(" ")), reply);
       const keys = KEYS + (value === null ? 0 : 1) - (reply === 2 ? 1 : 0);
       // In memory, replayed from the log, and from a table.
@@ -124,8 +127,16 @@ for (
     }));
 }
 
+Deno.test("the fingerprint of a corrupt key answers the conditions of SET", () =>
+  simulateOnDevice(async (world) => {
+    const { server } = await damaged(world);
+    assert.equal(await server.call("SET", "bad", "v", "NX"), null);
+    assert.equal(await server.call("SET", "bad", "v", "XX"), "OK");
+    assert.equal(await server.call("DBSIZE"), KEYS + 1);
+  }));
+
 Deno.test("a script that is rolled back leaves a corrupt key as it was", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { server } = await damaged(world);
     for (const words of ["'DEL', 'bad'", "'SET', 'bad', 'v'"]) {
       const script = `redis.call(${words}) error('no')`;
@@ -139,7 +150,7 @@ Deno.test("a script that is rolled back leaves a corrupt key as it was", () =>
   }));
 
 Deno.test("a count that deleting corrupt keys has made too low loses no other key", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     const value = filler(world);
     await server.call("SET", "gone", "v");
@@ -161,7 +172,7 @@ Deno.test("a count that deleting corrupt keys has made too low loses no other ke
   }));
 
 Deno.test("a corrupt key with a TTL keeps no other from expiring", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { server } = await damaged(world, "", "EX", "5");
     await world.run(6000);
     assert.equal(await server.call("DBSIZE"), 1);
@@ -170,7 +181,7 @@ Deno.test("a corrupt key with a TTL keeps no other from expiring", () =>
   }));
 
 Deno.test("a corrupt block of the expiry index keeps only its own keys from expiring actively", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     const names = Array.from({ length: KEYS }, () => filler(world));
     await pipeline(
@@ -188,7 +199,7 @@ Deno.test("a corrupt block of the expiry index keeps only its own keys from expi
   }));
 
 Deno.test("snapshots, full syncs and compactions of a corrupt store fail and say why", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { server, values } = await damaged(world);
     await assert.rejects(server.call("SAVE"));
     await server.call("BGSAVE");
@@ -219,7 +230,7 @@ Deno.test("snapshots, full syncs and compactions of a corrupt store fail and say
   }));
 
 Deno.test("clients that watch or wait for a key survive its corruption", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     const value = filler(world);
     await server.call("RPUSH", "bad", value);
@@ -237,7 +248,7 @@ Deno.test("clients that watch or wait for a key survive its corruption", () =>
   }));
 
 Deno.test("a node of a cluster removes the keys of a slot around a corrupt one", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { server } = await damaged(world, "cluster-enabled yes\n");
     await untilServing(world, server);
     await server.call("SET", "{bad}other", filler(world));
@@ -254,7 +265,7 @@ Deno.test("a node of a cluster removes the keys of a slot around a corrupt one",
   }));
 
 Deno.test("a command that fails on a corrupt destination leaks no memory", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { server } = await damaged(world);
     const value = filler(world);
     await pipeline(server, [
@@ -286,7 +297,7 @@ Deno.test("a command that fails on a corrupt destination leaks no memory", () =>
   }));
 
 Deno.test("a node of a cluster whose counts of slots are corrupt counts again", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", `${LSM}cluster-enabled yes`);
     await takeAllSlots(world, server);
     await server.call("SET", "key", "v");

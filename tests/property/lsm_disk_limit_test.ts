@@ -4,8 +4,8 @@ import { strict as assert } from "node:assert";
 import { SLOT_COUNT, SLOT_STILL } from "../../src/core/mod.ts";
 import { ReplyError } from "../_support/mod.ts";
 import {
-  simulate,
   type SimulatedServer,
+  simulateOnDevice,
   type World,
 } from "../_support/simulation/mod.ts";
 import { takeAllSlots } from "./_damaged_store.ts";
@@ -85,7 +85,7 @@ async function assertFilled(server: SimulatedServer): Promise<void> {
 }
 
 Deno.test("the disk limit evicts only from databases that allow it, each by its own policy", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const policies =
       "maxmemory-db-policy 0=allkeys-lru 1=noeviction 2=volatile-ttl";
     const server = await start(world, "allkeys-random", "a", policies);
@@ -139,7 +139,7 @@ Deno.test("the disk limit evicts only from databases that allow it, each by its 
   }));
 
 Deno.test("eviction keeps the store full but within the limit, and reaches replicas and subscribers", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const master = await start(world, "allkeys-lru");
     const replica = await start(
       world,
@@ -184,7 +184,7 @@ Deno.test("eviction keeps the store full but within the limit, and reaches repli
   }));
 
 Deno.test("deletions that are only in the log count after a restart", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "allkeys-lru", "a", "appendfsync always");
     await server.call("CONFIG", "SET", "lsm-max-disk", 0);
     await pipeline(server, 2 * CAPACITY, set(world, "k"));
@@ -199,7 +199,7 @@ Deno.test("deletions that are only in the log count after a restart", () =>
   }));
 
 Deno.test("overwrites, deletions and flushes of data that fit evict nothing", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "allkeys-random");
     const keys = Math.floor(CAPACITY * 0.9);
     for (let turn = 0; turn < 6; turn++) {
@@ -213,7 +213,7 @@ Deno.test("overwrites, deletions and flushes of data that fit evict nothing", ()
   }));
 
 Deno.test("noeviction refuses writes that add data until keys are deleted", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "noeviction");
     const refused = await stream(world, server, 2 * CAPACITY, set(world, "k"));
     assert.equal(await server.call("DBSIZE"), 2 * CAPACITY - refused);
@@ -236,7 +236,7 @@ Deno.test("noeviction refuses writes that add data until keys are deleted", () =
   }));
 
 Deno.test("with noeviction, a write that follows deletions waits for their space", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "noeviction");
     const write = set(world, "k");
     assert.ok(await stream(world, server, CAPACITY + 200, write) > 0);
@@ -246,7 +246,7 @@ Deno.test("with noeviction, a write that follows deletions waits for their space
   }));
 
 Deno.test("volatile-ttl evicts the keys that expire first, and refuses writes when none is left", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "volatile-ttl");
     await stream(world, server, 200, set(world, "kept"));
     await stream(world, server, 200, set(world, "late", () => ["EX", 900_000]));
@@ -259,7 +259,7 @@ Deno.test("volatile-ttl evicts the keys that expire first, and refuses writes wh
   }));
 
 Deno.test("a lower limit evicts from every database, and no more than it must", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "allkeys-lru", "a", "lsm-max-disk 0");
     await pipeline(server, 2 * CAPACITY, set(world, "k"));
     await server.call("SWAPDB", 0, 5);
@@ -276,7 +276,7 @@ Deno.test("a lower limit evicts from every database, and no more than it must", 
   }));
 
 Deno.test("writers that wait for a compaction that fails get an error, and recover", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(world, "allkeys-lru", "a", "lsm-max-disk 0");
     await pipeline(server, 2 * CAPACITY, set(world, "k"));
     await server.call("LSM", "CHECKPOINT");
@@ -296,7 +296,7 @@ Deno.test("writers that wait for a compaction that fails get an error, and recov
   }));
 
 Deno.test("the keys of a slot that is migrating are not evicted", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await start(
       world,
       "allkeys-lru",
@@ -345,7 +345,7 @@ async function hitRatio(world: World, policy: string): Promise<number> {
 }
 
 Deno.test("under a Zipf load, LRU and LFU keep keys that are only read", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     // The 817 most frequent keys get 0.74 of the reads.
     const random = await hitRatio(world, "allkeys-random");
     const lru = await hitRatio(world, "allkeys-lru");

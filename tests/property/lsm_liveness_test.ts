@@ -8,8 +8,8 @@ import { FileError } from "../../src/base/file_error.ts";
 import { LocalTables } from "../../src/persistence/lsm/mod.ts";
 import { ReplyError, scaled, testSeed } from "../_support/mod.ts";
 import {
-  simulate,
   type SimulatedServer,
+  simulateOnDevice,
   type World,
 } from "../_support/simulation/mod.ts";
 import { Storage } from "../../src/persistence/node/storage.ts";
@@ -50,7 +50,7 @@ async function whileLive<T>(
 
 Deno.test("no writer is stalled without a checkpoint under way", async () => {
   for (let round = 0; round < ROUNDS; round++) {
-    await simulate(async (world) => {
+    await simulateOnDevice(async (world) => {
       const server = await world.start("a", `${LSM}maxmemory 4mb`);
       slowSyncs(world, server, world.random.integer(1, 150));
       const value = "x".repeat(50_000);
@@ -73,7 +73,7 @@ Deno.test("no writer is stalled without a checkpoint under way", async () => {
 });
 
 Deno.test("a command that alone exceeds the memory for data is accepted, and its keys leave for the disk", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     // Half of this is for data.
     const server = await world.start("a", `${LSM}maxmemory 8mb`);
     const mset = (count: number): Promise<unknown> => {
@@ -93,7 +93,7 @@ Deno.test("a command that alone exceeds the memory for data is accepted, and its
   }));
 
 Deno.test("a writer gets an error while checkpoints fail, and room when they work again", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", `${LSM}maxmemory 4mb`);
     let tries = 0;
     server.files.hook = (operation, path) => {
@@ -145,7 +145,7 @@ function withStuckMerges(
     while (isStuck) await new Promise((resolve) => setTimeout(resolve, 50));
     return await compact.call(this, job);
   };
-  return simulate((world) => test(world, () => isStuck = false))
+  return simulateOnDevice((world) => test(world, () => isStuck = false))
     .finally(() => LocalTables.prototype.compact = compact);
 }
 
@@ -167,7 +167,7 @@ Deno.test("writers slow down gradually while compaction is behind, and readers d
     const reads = () => throughput(world, server, "GET", "n");
     const full = (await writes()).count;
     const fullReads = (await reads()).count;
-    for (const [tables, share] of [[21, 1], [23, 0.75], [25, 0.5], [30, 0.1]]) {
+    for (const [tables, share] of [[43, 1], [47, 0.75], [51, 0.5], [60, 0.1]]) {
       await fillLevel0(world, server, tables);
       const { count, longestMs } = await writes();
       assert.ok(
@@ -193,7 +193,7 @@ Deno.test("a replica whose compaction is behind applies every write", () =>
       "the replica is in sync",
       async () => await replica.info("master_link_status") === "up",
     );
-    await fillLevel0(world, replica, 29);
+    await fillLevel0(world, replica, 59);
     const { count } = await throughput(world, master, "INCR", "n");
     await world.run(200);
     assert.equal(await replica.call("GET", "n"), String(count));
@@ -212,7 +212,7 @@ for (const [name, command] of Object.entries(DEADLINES)) {
   for (const hasChurn of [false, true]) {
     const when = hasChurn ? ", between checkpoints" : "";
     Deno.test(`${name} on disk that share a deadline expire, and so do later ones${when}`, () =>
-      simulate(async (world) => {
+      simulateOnDevice(async (world) => {
         const server = await world.start("a", `${LSM}maxmemory 64mb`);
         const client = await server.connect();
         const count = 2000;

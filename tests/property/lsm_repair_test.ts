@@ -10,8 +10,8 @@ import {
 } from "../../src/persistence/lsm/mod.ts";
 import { ReplyError } from "../_support/mod.ts";
 import {
-  simulate,
   type SimulatedServer,
+  simulateOnDevice,
   type World,
 } from "../_support/simulation/mod.ts";
 import { lsmModule } from "../unit/persistence/lsm/_store.ts";
@@ -40,7 +40,7 @@ function repair(world: World, { files }: SimulatedServer): Promise<string> {
 }
 
 Deno.test("a repair names a key that is lost, one that is outdated, and none that was replaced since", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     const values = [filler(world), filler(world), filler(world)];
     await server.call("MSET", "old", "older", "sound", "v");
@@ -70,7 +70,7 @@ Deno.test("a repair names a key that is lost, one that is outdated, and none tha
   }));
 
 Deno.test("a repair loses only keys that could not be read, and reports each that is outdated", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const { random } = world;
     const server = await world.start("a", LSM);
     const names = Array.from({ length: 300 }, (_, i) => `key:${i}`);
@@ -128,7 +128,7 @@ Deno.test("a repair loses only keys that could not be read, and reports each tha
 const PAGED = `${LSM}lsm-paging-threshold 1\nlist-max-listpack-size 2\n`;
 
 Deno.test("a repair deletes the paged values of which a page or the head is lost or outdated, and no others", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", PAGED);
     const longName = filler(world);
     const names = ["lost", "outdated", "between", "replaced", longName];
@@ -174,7 +174,7 @@ Deno.test("a repair deletes the paged values of which a page or the head is lost
 
 Deno.test("after a repair, each paged value is intact or reported", async () => {
   for (let round = 0; round < 12; round++) {
-    await simulate(async (world) => {
+    await simulateOnDevice(async (world) => {
       const random = world.random.fork();
       for (let i = 0; i < round; i++) random.nextUint32();
       const server = await world.start("a", PAGED);

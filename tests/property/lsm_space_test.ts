@@ -8,8 +8,8 @@ import { Buffer } from "node:buffer";
 import { FileError } from "../../src/base/file_error.ts";
 import { scaledStride } from "../_support/scale.ts";
 import {
-  simulate,
   type SimulatedServer,
+  simulateOnDevice,
   type World,
 } from "../_support/simulation/mod.ts";
 import { startCluster } from "../unit/cluster/node/_nodes.ts";
@@ -82,7 +82,7 @@ function deleteMost(server: SimulatedServer): Promise<void> {
 }
 
 Deno.test("space comes back after DEL, and the server comes to rest", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server);
     await deleteMost(server);
@@ -98,7 +98,7 @@ Deno.test("space comes back after DEL, and the server comes to rest", () =>
   }));
 
 Deno.test("space comes back after FLUSHALL", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server, "EX", 100_000);
     await server.call("FLUSHALL");
@@ -107,7 +107,7 @@ Deno.test("space comes back after FLUSHALL", () =>
   }));
 
 Deno.test("space comes back after expiry, that of the expiry index too", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server, "EX", 30);
     await assertShrinks(world, server, 4096, 2 * MINUTE_MS);
@@ -115,7 +115,7 @@ Deno.test("space comes back after expiry, that of the expiry index too", () =>
   }));
 
 Deno.test("the expiry index of deleted keys is dropped long before their time", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server, "EX", 100_000);
     await pipeline(server, KEYS, (i) => ["DEL", `k${i}`]);
@@ -123,7 +123,7 @@ Deno.test("the expiry index of deleted keys is dropped long before their time", 
   }));
 
 Deno.test("space comes back after overwrites with smaller values", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server);
     await pipeline(server, KEYS, (i) => ["SET", `k${i}`, "small"]);
@@ -132,7 +132,7 @@ Deno.test("space comes back after overwrites with smaller values", () =>
   }));
 
 Deno.test("space comes back after the deletion of a few large values among many small ones", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await pipeline(server, 2, (i) => ["SET", `big${i}`, noise(world, 500_000)]);
     await fill(world, server);
@@ -142,7 +142,7 @@ Deno.test("space comes back after the deletion of a few large values among many 
   }));
 
 Deno.test("space comes back on a replica, which then makes no more checkpoints", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const master = await world.start("a", LSM);
     const replica = await world.start(
       "b",
@@ -160,7 +160,7 @@ Deno.test("space comes back on a replica, which then makes no more checkpoints",
   }));
 
 Deno.test("space comes back after a slot has moved away", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const [source, target] = await startCluster(world, 2, LSM);
     await pipeline(
       source,
@@ -180,7 +180,7 @@ Deno.test("space comes back after a power cut at any point of reclaiming", async
   const stride = scaledStride(9, "AIKV_CRASH_STRIDE");
   let isCut = true;
   for (let operations = 0; isCut; operations += stride) {
-    await simulate(async (world) => {
+    await simulateOnDevice(async (world) => {
       const server = await world.start("a", `${LSM}appendfsync always`);
       await fill(world, server);
       const isFlush = operations / stride % 2 === 1;
@@ -210,9 +210,10 @@ const TRICKLES: Record<string, (key: string) => Command> = {
 
 for (const [name, command] of Object.entries(TRICKLES)) {
   Deno.test(`a trickle of ${name} writes at most ten bytes for each that it frees`, () =>
-    simulate(async (world) => {
+    simulateOnDevice(async (world) => {
       const server = await world.start("a", LSM);
       await fill(world, server);
+      const filledBytes = diskBytes(server);
       const before = await metric(server, "compacted_bytes");
       skipScrubs(server);
       const count = 250;
@@ -223,12 +224,12 @@ for (const [name, command] of Object.entries(TRICKLES)) {
       assert.ok(await metric(server, "checkpoints") > 100);
       const written = await metric(server, "compacted_bytes") - before;
       assert.ok(written < 10 * count * VALUE_BYTES, `${written} bytes written`);
-      assert.ok(diskBytes(server) < DATA_BYTES * 0.97);
+      assert.ok(diskBytes(server) < filledBytes - 100 * VALUE_BYTES);
     }));
 }
 
 Deno.test("a trickle of changes to a value that is stored whole is checkpointed at a bounded rate", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     skipScrubs(server);
     const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
@@ -243,7 +244,7 @@ Deno.test("a trickle of changes to a value that is stored whole is checkpointed 
   }));
 
 Deno.test("checkpoints of appends beside a long string of a document do not rewrite it", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     skipScrubs(server);
     const text = Buffer.from(noise(world, 6 * 1024 * 1024)).toString("base64");
@@ -264,7 +265,7 @@ Deno.test("checkpoints of appends beside a long string of a document do not rewr
   }));
 
 Deno.test("a busy server reclaims nothing for ten minutes, and then does", () =>
-  simulate(async (world) => {
+  simulateOnDevice(async (world) => {
     const server = await world.start("a", LSM);
     await fill(world, server);
     await deleteMost(server);
@@ -283,7 +284,7 @@ Deno.test("a busy server reclaims nothing for ten minutes, and then does", () =>
 
 for (const [name, passed] of [["checkpoint", 0], ["compaction", 1]] as const) {
   Deno.test(`a ${name} that fails is retried with backoff until it succeeds`, () =>
-    simulate(async (world) => {
+    simulateOnDevice(async (world) => {
       const server = await world.start("a", LSM);
       await fill(world, server);
       await deleteMost(server);

@@ -102,6 +102,8 @@ async function checkReplies(detectsMisses: boolean): Promise<void> {
         `seed ${seed}, round ${round}, client ${owner}`,
       );
     }
+    const count = models.reduce((sum, { size }) => sum + size, 0);
+    assert.equal(await clients[0].send("DBSIZE"), `:${count}\r\n`);
   }
   assert.ok(engine.prefetch.waits > 0, "nothing has waited");
   assert.equal(engine.keys.store.detectsMisses, detectsMisses);

@@ -6,7 +6,7 @@
 import { bytesEqual } from "../../base/bytes";
 import { memoryNearLimit } from "../../base/memory";
 import { laneDb, laneKeyHash } from "../../commands/lane_common";
-import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../../keyspace/cold_value";
+import { VALUE_EXPIRES, VALUE_HEAD_BYTES } from "../../keyspace/stored_layout";
 import { countLookup } from "../../keyspace/keyspace";
 import { inputBegin, inputPause, inputResume, readCount, readString, textLength, textPtr, textSet } from "../../rdb/input";
 import { RDB_HASH, RDB_HASH_LISTPACK } from "../../rdb/layout";

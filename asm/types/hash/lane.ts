@@ -52,6 +52,7 @@ import { argWord } from "../../commands/lane_words";
 import { addKeepingKernel, addReadingKernel, addWritingKernel } from "../../commands/kernels";
 import { compressionPays } from "../../tier/learning";
 import { TYPE_HASH } from "./tag";
+import { probeElement } from "../../keyspace/paging_probe";
 
 /** `peekLive` for a command that reads: it is accessed, which counts as a hit or a miss. */
 // @ts-ignore: decorator
@@ -222,14 +223,14 @@ function laneHrandfield(): bool {
 }
 
 export function addHashKernels(): void {
-  addReadingKernel("hget", laneHget);
-  addKeepingKernel("hset", (): bool => laneHset(false));
-  addKeepingKernel("hmset", (): bool => laneHset(true));
+  addReadingKernel("hget", laneHget).probe = probeElement;
+  addKeepingKernel("hset", (): bool => laneHset(false)).probe = probeElement;
+  addKeepingKernel("hmset", (): bool => laneHset(true)).probe = probeElement;
   addReadingKernel("hmget", laneHmget);
   addReadingKernel("hgetall", laneHgetall);
-  addKeepingKernel("hincrby", laneHincrby);
-  addWritingKernel("hdel", laneHdel);
-  addReadingKernel("hexists", (): bool => laneHasField(false));
+  addKeepingKernel("hincrby", laneHincrby).probe = probeElement;
+  addWritingKernel("hdel", laneHdel).probe = probeElement;
+  addReadingKernel("hexists", (): bool => laneHasField(false)).probe = probeElement;
   addReadingKernel("hlen", laneHlen);
   addReadingKernel("hexpiretime", (): bool => laneHttl(0, 1000));
   addReadingKernel("hpexpiretime", (): bool => laneHttl(0, 1));

@@ -53,6 +53,7 @@ import { pagedAdd, pagedFieldsNew, pagedFieldsProbe } from "../hash/paged";
 import { bulkLoadDict, dictWeight, hashBulkLoad } from "../hash/paged_convert";
 import { pagedFieldsRewrite, pagedFieldsSave, pagedFieldsSavePiece } from "../hash/paged_save";
 import { tableCopy, tableDict } from "../../structures/field_table/table";
+import { probeElement } from "../../keyspace/paging_probe";
 
 @unmanaged
 export class SetOperations {
@@ -172,11 +173,11 @@ export function registerSet(): void {
   registerRdbType(TYPE_SET, RDB_SET_METADATA);
   registerRdbType(TYPE_SET, RDB_SET_LISTPACK_EX);
   registerRdbType(TYPE_SET, RDB_SET_TABLE_EX);
-  addKeepingKernel("sadd", laneSadd);
-  addWritingKernel("srem", laneSrem);
+  addKeepingKernel("sadd", laneSadd).probe = probeElement;
+  addWritingKernel("srem", laneSrem).probe = probeElement;
   addWritingKernel("spop", laneSpop);
   addReadingKernel("scard", laneScard);
-  addReadingKernel("sismember", laneSismember);
+  addReadingKernel("sismember", laneSismember).probe = probeElement;
   addReadingKernel("smembers", laneSmembers);
   addReadingKernel("smismember", laneSmismember);
   addReadingKernel("srandmember", laneSrandmember);

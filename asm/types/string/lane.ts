@@ -13,7 +13,8 @@ import {
   entryIsPaged,
   entryIsString,
 } from "../../keyspace/entry";
-import { countLookup, deleteEntry } from "../../keyspace/keyspace";
+import { coldReplaced } from "../../keyspace/cold";
+import { countLookup, deleteEntry, KEY_AWAITED, KEY_PRESENT } from "../../keyspace/keyspace";
 import {
   effectArgument,
   effectBegin,
@@ -62,6 +63,7 @@ import {
   VALUE_BYTES_MAX,
 } from "../../commands/lane_common";
 import { areLive, areLiveToWrite, recordExpiry, timeAhead, unixTimeAhead } from "../../commands/lane_keys";
+import { findToReplace } from "../../commands/lane_misses";
 import { argWord, WORD_EX, WORD_KEEPTTL, WORD_NX, WORD_PX, WORD_PXAT, WORD_XX } from "../../commands/lane_words";
 import { stringRangeReply, stringReply } from "./commands/strings";
 import { TYPE_STRING } from "./tag";
@@ -158,6 +160,16 @@ function readSetOptions(): bool {
   return !setKeepsExpiry || setWhenMs == 0;
 }
 
+/** Whether a kernel may go on with the result of `findToReplace`; then it marks the access. */
+// @ts-ignore: decorator
+@inline
+function mayReplace(found: u32): bool {
+  if (found <= KEY_AWAITED) return found != KEY_AWAITED;
+  if (isExpired(found)) return false;
+  touch(found);
+  return true;
+}
+
 export function laneSet(): bool {
   if (frameArgc < 3 || !hasMemory()) return false;
   const key = argPtr(1);
@@ -168,12 +180,10 @@ export function laneSet(): bool {
   const isPlain = frameArgc == 3;
   if (!isPlain && !readSetOptions()) return false;
   if (tierOn && isPlain && setInTier()) return true;
-  const old = find(1);
-  if (old != 0) {
-    if (isExpired(old)) return false;
-    touch(old);
-  }
-  if (!isPlain && setCondition == (old != 0 ? WORD_NX : WORD_XX)) {
+  const found = findToReplace();
+  if (!mayReplace(found)) return false;
+  const old = found == KEY_PRESENT ? 0 : found;
+  if (!isPlain && setCondition == (found != 0 ? WORD_NX : WORD_XX)) {
     replyNull();
     return true;
   }
@@ -181,6 +191,7 @@ export function laneSet(): bool {
     ? stringPut(laneDb, key, keyLength, value, length, !isPlain && setKeepsExpiry, old)
     : stringPutExpiring(laneDb, key, keyLength, value, length, setWhenMs, old);
   if (entry == 0) return false;
+  if (found == KEY_PRESENT) coldReplaced(laneDb, entry);
   if (isPlain || setWhenMs == 0) propagate();
   else if (effectsRecording()) recordExpiringSet(2, setWhenMs);
   replyOk();
@@ -192,12 +203,12 @@ export function laneSetex(unitMs: i64): bool {
   if (frameArgc != 4 || !hasMemory() || !areShort()) return false;
   const whenMs = timeAhead(2, unitMs);
   if (whenMs == 0) return false;
-  const old = findOf(TYPE_STRING);
-  if (old == KEY_OTHER) return false;
-  const key = argPtr(1);
-  if (stringPutExpiring(laneDb, key, argLength(1), argPtr(3), argLength(3), whenMs, old) == 0) {
-    return false;
-  }
+  const found = findToReplace();
+  if (found > KEY_AWAITED && !entryIsString(found) || !mayReplace(found)) return false;
+  const old = found == KEY_PRESENT ? 0 : found;
+  const entry = stringPutExpiring(laneDb, argPtr(1), argLength(1), argPtr(3), argLength(3), whenMs, old);
+  if (entry == 0) return false;
+  if (found == KEY_PRESENT) coldReplaced(laneDb, entry);
   if (effectsRecording()) recordExpiringSet(3, whenMs);
   replyOk();
   return true;

@@ -145,15 +145,15 @@ export function registerString(): void {
   paging.bulkLoad = bulkLoad;
   paging.savePiece = savePiece;
   addReadingKernel("get", laneGet);
-  addKeepingKernel("set", laneSet);
+  addKeepingKernel("set", laneSet).isReplacing = true;
   addReadingKernel("mget", laneMget, Keys.All);
   addKeepingKernel("mset", laneMset, Keys.EveryOther);
   addKeepingKernel("incr", (): bool => frameArgc == 2 && laneAddInteger(1));
   addKeepingKernel("decr", (): bool => frameArgc == 2 && laneAddInteger(-1));
   addKeepingKernel("incrby", laneIncrby);
   addReadingKernel("strlen", laneStrlen);
-  addWritingKernel("setex", (): bool => laneSetex(1000));
-  addWritingKernel("psetex", (): bool => laneSetex(1));
+  addWritingKernel("setex", (): bool => laneSetex(1000)).isReplacing = true;
+  addWritingKernel("psetex", (): bool => laneSetex(1)).isReplacing = true;
   addKeepingKernel("setnx", laneSetnx);
   addWritingKernel("getdel", laneGetdel);
   addWritingKernel("getex", laneGetex);

@@ -42,6 +42,8 @@ import {
 } from "./commands/zsets";
 import { isWithscore } from "./lane_range";
 import { TYPE_ZSET } from "./tag";
+import { probeElement } from "../../keyspace/paging_probe";
+import { probeAddition, probeIncrement, probeMember, probeRank } from "./lane_probes";
 
 const WORD_CH: u64 = 0x6863;
 const WORD_INCR: u64 = 0x72636e69;
@@ -210,17 +212,17 @@ function laneBzpop(isMax: bool): bool {
 }
 
 export function addMemberKernels(): void {
-  addKeepingKernel("zadd", laneZadd);
-  addWritingKernel("zrem", laneZrem);
-  addReadingKernel("zscore", laneZscore);
+  addKeepingKernel("zadd", laneZadd).probe = probeAddition;
+  addWritingKernel("zrem", laneZrem).probe = probeElement;
+  addReadingKernel("zscore", laneZscore).probe = probeMember;
   addReadingKernel("zcard", laneZcard);
   addWritingKernel("zpopmax", (): bool => laneZpop(true));
   addWritingKernel("zpopmin", (): bool => laneZpop(false));
   addWritingKernel("bzpopmax", (): bool => laneBzpop(true));
   addWritingKernel("bzpopmin", (): bool => laneBzpop(false));
-  addKeepingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR));
+  addKeepingKernel("zincrby", (): bool => frameArgc == 4 && addPairs(2, ADD_INCR)).probe = probeIncrement;
   addReadingKernel("zmscore", laneZmscore);
   addReadingKernel("zrandmember", laneZrandmember);
-  addReadingKernel("zrank", (): bool => laneZrank(false));
-  addReadingKernel("zrevrank", (): bool => laneZrank(true));
+  addReadingKernel("zrank", (): bool => laneZrank(false)).probe = probeRank;
+  addReadingKernel("zrevrank", (): bool => laneZrank(true)).probe = probeRank;
 }

@@ -24,6 +24,7 @@ import { isPaged, zsetCount, zsetRemoveRange } from "./edit";
 import { lexParse, zsetBefore, zsetBeforeWithin, zsetLexRange, zsetRangeCount, zsetRangeStart } from "./range";
 import { boundIsExclusive, boundParse, boundScore } from "./score";
 import { TYPE_ZSET } from "./tag";
+import { probeLowestScore } from "./lane_probes";
 
 /** The bits of a form: what a range is given by (ranks, if neither), and its direction. */
 const BY_SCORE: u32 = 1;
@@ -166,8 +167,8 @@ function removeRange(form: u32): bool {
 
 export function addRangeKernels(): void {
   addReadingKernel("zrange", laneZrange);
-  addReadingKernel("zrangebyscore", laneZrangebyscore);
-  addReadingKernel("zcount", (): bool => countRange(BY_SCORE));
+  addReadingKernel("zrangebyscore", laneZrangebyscore).probe = probeLowestScore;
+  addReadingKernel("zcount", (): bool => countRange(BY_SCORE)).probe = probeLowestScore;
   addReadingKernel("zlexcount", (): bool => countRange(BY_LEX));
   addReadingKernel("zrangebylex", (): bool => replyRange(BY_LEX, false));
   addReadingKernel("zrevrange", (): bool => replyRange(REVERSE, false));

@@ -133,10 +133,20 @@ export function pagedFoundScore(): f64 {
   return scoreUnder(byMember, BY_MEMBER);
 }
 
+/** `pagedFind` with optional pages; false also if one cannot be had. */
+export function pagedProbeMember(paged: u32, ptr: u32, length: u32): bool {
+  return treeProbe(pagedTree(paged, BY_MEMBER), nameHash(ptr, length), ptr, length) && pagedFind(paged, ptr, length);
+}
+
+/** Reads the leaf of a score and a member, if it can be had. */
+export function pagedProbeScore(paged: u32, ptr: u32, length: u32, score: f64): void {
+  treeProbe(pagedTree(paged, BY_SCORE), scoreKey(score), ptr, length);
+}
+
 /** Reads the places of a member: by its hash, at its score, and at a new one unless that is NaN. */
 export function pagedProbe(paged: u32, ptr: u32, length: u32, score: f64): void {
   const scores = pagedTree(paged, BY_SCORE);
-  if (treeProbe(pagedTree(paged, BY_MEMBER), nameHash(ptr, length), ptr, length) && pagedFind(paged, ptr, length)) {
+  if (pagedProbeMember(paged, ptr, length)) {
     blindProbe(scores, scoreKey(pagedFoundScore()), ptr, length, TO_REMOVE);
   }
   if (score == score) blindProbe(scores, scoreKey(score), ptr, length, TO_INSERT);

@@ -129,7 +129,7 @@ export class FailoverLog {
   noteElected(epoch: number, lost: readonly string[]): void {
     if (lost.length > 0) {
       this.#log.warning(
-        `The shard's copies on these nodes are lost, including any writes that only they had: ${
+        `The shard's copies on these nodes are lost or may be incomplete, so writes that only they had may be gone: ${
           lost.join(", ")
         }`,
       );

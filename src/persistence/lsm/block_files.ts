@@ -1,6 +1,10 @@
 /** The tables' files, open for reading, and their blocks on the way into the cache. */
 
-import type { Files, PositionedFile } from "../../base/interfaces.ts";
+import type {
+  DirectReader,
+  Files,
+  PositionedFile,
+} from "../../base/interfaces.ts";
 import type { LsmCore } from "../../core/mod.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
 import { HEAT_PARTITION, HEAT_SCAN, OUT_OF_MEMORY } from "./codes.ts";
@@ -12,6 +16,9 @@ export const HUGE_BYTES = 16 * 1024 * 1024;
 
 /** A file system that refuses so many reads of cached bytes does not support them. */
 const REFUSALS_MAX = 8;
+
+/** After so many reads in a row from the page cache, the system is trusted to have the inode of a closed table, too. */
+const WARM_READS = 64;
 
 /** Blocks that are remembered as read in the background. */
 const PREFETCHED_MAX = 1024;
@@ -25,16 +32,43 @@ interface OpenTable {
   reads: number;
   /** Set if it is to be closed when the last of them has ended, and called then. */
   onClosed: (() => void) | undefined;
-  /** By offset, those who wait for a block that is being read past the page cache. */
-  readonly awaited: Map<number, OnBlock[]>;
   /** The offsets of blocks for which a wait has ended in a failure. Another would be in vain. */
   readonly failed: Set<number>;
   /** Whether it was read since `#closeUnused` last passed it. */
   isUsed: boolean;
 }
 
-/** Takes a block, pinned, or 0 if it cannot be read. */
-type OnBlock = (block: number) => void;
+/** In place of a block: its read would wait for a device. No block has this address. */
+export const WOULD_WAIT = 1;
+
+/** Waits for a block. Hundreds do at a time, so it is one object, without a closure. */
+export interface BlockWaiter {
+  /** Whether the read may leave the page cache as it is. */
+  readonly isDirect: boolean;
+  /** Takes the block, pinned, or 0 if it cannot be read. */
+  readonly onBlock: (waiter: BlockWaiter, block: number) => void;
+  /** The next that waits for the same read. */
+  next: BlockWaiter | undefined;
+}
+
+/** A block that is being read past the page cache. */
+interface DirectRead extends DirectReader {
+  readonly table: OpenTable;
+  readonly number: number;
+  readonly offset: number;
+  readonly stored: number;
+  readonly heat: number;
+  readonly first: BlockWaiter;
+  last: BlockWaiter;
+}
+
+/** The slots of a direct-mapped table of those. A collision only keeps a read from being shared. */
+const DIRECT_SLOTS = 4096;
+
+function slotOf(number: number, offset: number): number {
+  return Math.imul(offset + (number << 20), 0x9e3779b1) >>>
+    Math.clz32(DIRECT_SLOTS - 1);
+}
 
 /** A block's table, its offset and stored length there, and its heat in the cache. */
 export type Block = [
@@ -93,6 +127,9 @@ export class BlockFiles {
   readonly #open = new Map<number, OpenTable>();
   /** Blocks being read, by table and place, so that none is read twice at once. */
   readonly #waiting = new Map<string, Promise<Uint8Array>>();
+  readonly #direct: (DirectRead | undefined)[] = Array.from({
+    length: DIRECT_SLOTS,
+  });
   /** Reads that wait until another table's file may be closed. */
   readonly #queue: (() => void)[] = [];
   /** Blocks for which `loadNeededOrPrefetch` has returned a promise. */
@@ -100,6 +137,7 @@ export class BlockFiles {
   #cachedReads: Support = "unknown";
   /** Reads from the page cache that failed while none had succeeded. */
   #refusals = 0;
+  #readsUntilWarm = 0;
 
   constructor(
     files: Files,
@@ -119,6 +157,10 @@ export class BlockFiles {
     return this.#open.size;
   }
 
+  #pathOf(number: number): string {
+    return `${this.#directory}/${tableName(number)}`;
+  }
+
   #table(number: number): OpenTable {
     let table = this.#open.get(number);
     if (table !== undefined) {
@@ -127,17 +169,25 @@ export class BlockFiles {
     }
     this.#closeUnused();
     table = {
-      file: this.#files.openPositioned(
-        `${this.#directory}/${tableName(number)}`,
-      ),
+      file: this.#files.openPositioned(this.#pathOf(number)),
       reads: 0,
       onClosed: undefined,
-      awaited: new Map(),
       failed: new Set(),
       isUsed: false,
     };
     this.#open.set(number, table);
     return table;
+  }
+
+  /** Opens the file of a table that has just been written, if there is room: lookups would have to wait for that. */
+  openNew(number: number): void {
+    if (!this.detectsMisses || this.#open.size >= this.#openMax) return;
+    try {
+      this.#table(number);
+    } catch (error) {
+      // A lookup meets it again, and reports it.
+      if (!isReadFailure(error)) throw error;
+    }
   }
 
   /** Whether a table's file is open, or may be without there being too many. */
@@ -227,33 +277,45 @@ export class BlockFiles {
   /**
    * {@linkcode loadNow} of the block that the module has asked for with NEED.
    *
-   * @param defers asked before a read that is known to wait for a device; if it agrees, the result is 0
+   * @param mayDefer the result is WOULD_WAIT if the read is known to wait for a device
    */
-  loadNeededNow(defers?: () => boolean): number {
-    const [number, offset, stored] = neededBlock(this.#core);
-    const heat = this.#neededHeat();
+  loadNeededNow(mayDefer: boolean = false): number {
+    const { x } = this.#core;
+    const [number, offset] = [x.neededTable() >>> 0, x.neededOffset() >>> 0];
     if (this.#cachedReads === "unknown") this.#probe(number, offset);
     const block = this.loadNeededCached();
     if (block !== 0) return block;
-    if (this.detectsMisses && defers?.()) return 0;
-    return this.#readNow(number, offset, stored, heat);
+    if (mayDefer && this.detectsMisses) return WOULD_WAIT;
+    return this.#readNow(
+      number,
+      offset,
+      x.neededLength() >>> 0,
+      this.#neededHeat(),
+    );
   }
 
   /** {@linkcode loadNeededNow} from the secondary cache or the page cache; 0 if the block may be in neither. */
   loadNeededCached(): number {
-    const [number, offset, stored] = neededBlock(this.#core);
+    const { x } = this.#core;
+    const number = x.neededTable() >>> 0;
+    const offset = x.neededOffset() >>> 0;
+    const stored = x.neededLength() >>> 0;
     const heat = this.#neededHeat();
     const block = this.#loadSecondary(number, offset, heat);
     if (block !== 0 || !this.detectsMisses) return block;
+    const mayOpenSlowly = this.#readsUntilWarm > 0 &&
+      this.#files.prepareOpen !== undefined;
+    if (mayOpenSlowly && !this.#open.has(number)) return 0;
     const scratch = this.#core.scratch(stored);
-    const bytes = this.#core.view(scratch, stored);
     const { failed, file } = this.#table(number);
-    if (!file.readCachedAt!(bytes, offset)) {
-      if (!failed.has(offset)) return 0;
+    if (!file.readCachedAt!(this.#core.u8, scratch >>> 0, stored, offset)) {
+      this.#readsUntilWarm = WARM_READS;
+      if (failed.size === 0 || !failed.has(offset)) return 0;
       const repaired = this.#readNow(number, offset, stored, heat);
       failed.delete(offset);
       return repaired;
     }
+    if (this.#readsUntilWarm > 0) this.#readsUntilWarm--;
     this.#count(number, offset, stored, stored);
     return this.#admitted(number, offset, scratch, stored, heat);
   }
@@ -264,52 +326,77 @@ export class BlockFiles {
     this.#open.get(number)?.file.readAhead?.(offset, stored);
   }
 
-  /** Reads a block that `loadNeededCached` has missed: from the device, or else on a thread. */
-  loadLater(block: Block, onBlock: OnBlock): void {
-    const [number, offset, stored] = block;
+  /** Reads the block that `loadNeededCached` has just missed: from the device, or else on a thread. */
+  loadNeededLater(waiter: BlockWaiter): void {
+    const { x } = this.#core;
+    const number = x.neededTable() >>> 0;
+    const offset = x.neededOffset() >>> 0;
+    const slot = slotOf(number, offset);
+    const running = this.#direct[slot];
+    waiter.next = undefined;
+    if (
+      waiter.isDirect && running?.offset === offset && running.number === number
+    ) {
+      running.last = running.last.next = waiter;
+      return;
+    }
     // A table that was opened beyond the limit must be free to be closed.
-    const isUsable = this.detectsMisses && this.#open.size <= this.#openMax;
+    const isUsable = waiter.isDirect && this.detectsMisses &&
+      this.#open.size <= this.#openMax;
     const table = isUsable ? this.#open.get(number) : undefined;
-    const others = table?.awaited.get(offset);
-    if (others !== undefined) return void others.push(onBlock);
-    let ptr = 0;
-    const isStarted = table?.file.readDirect?.(offset, stored, {
-      room: () => this.#core.view(ptr = this.#core.scratch(stored), stored),
-      end: (isRead) => this.#endDirect(table, block, isRead ? ptr : 0),
-    });
-    if (isStarted !== true) return this.#loadOnThread(block, onBlock);
-    table!.reads++;
-    table!.awaited.set(offset, [onBlock]);
+    if (table !== undefined) {
+      const read: DirectRead = {
+        table,
+        number,
+        offset,
+        stored: x.neededLength() >>> 0,
+        heat: x.neededHeat(),
+        first: waiter,
+        last: waiter,
+        onRead: this.#endDirect,
+      };
+      if (table.file.readDirect?.(offset, read.stored, read)) {
+        table.reads++;
+        this.#direct[slot] = read;
+        return;
+      }
+    }
+    this.#loadOnThread(neededBlock(this.#core), waiter);
   }
 
-  /** @param ptr the block's stored bytes; 0 if the read has failed */
-  #endDirect(table: OpenTable, block: Block, ptr: number): void {
-    const [number, offset, stored, heat] = block;
-    const waiters = table.awaited.get(offset)!;
-    table.awaited.delete(offset);
+  readonly #endDirect: DirectReader["onRead"] = (reader, bytes, start) => {
+    const { table, number, offset, stored, heat, first } = reader as DirectRead;
+    const slot = slotOf(number, offset);
+    if (this.#direct[slot] === reader) this.#direct[slot] = undefined;
     this.#endRead(table);
     let loaded = 0;
     try {
-      if (ptr !== 0) {
+      if (bytes !== undefined) {
         this.#count(number, offset, stored, stored);
+        const ptr = this.#core.put(bytes) + start;
         loaded = this.#admitted(number, offset, ptr, stored, heat);
       }
     } catch (error) {
       if (!isReadFailure(error) && !(error instanceof RangeError)) throw error;
     }
-    // Through the page cache, where the command then meets the failure itself.
-    if (loaded === 0) {
-      return waiters.forEach((onBlock) => this.#loadOnThread(block, onBlock));
+    for (let next: BlockWaiter | undefined = first; next !== undefined;) {
+      const waiter: BlockWaiter = next;
+      next = waiter.next;
+      if (loaded === 0) {
+        // Through the page cache, where the command then meets the failure itself.
+        this.#loadOnThread([number, offset, stored, heat], waiter);
+        continue;
+      }
+      if (next !== undefined) this.#core.x.cachePin(loaded);
+      waiter.onBlock(waiter, loaded);
     }
-    for (let i = 1; i < waiters.length; i++) this.#core.x.cachePin(loaded);
-    for (const onBlock of waiters) onBlock(loaded);
-  }
+  };
 
-  #loadOnThread(block: Block, onBlock: OnBlock): void {
+  #loadOnThread(block: Block, waiter: BlockWaiter): void {
     const [number, offset] = block;
-    this.load(...block).then(onBlock, () => {
+    this.load(...block).then((loaded) => waiter.onBlock(waiter, loaded), () => {
       this.#open.get(number)?.failed.add(offset);
-      onBlock(0);
+      waiter.onBlock(waiter, 0);
     });
   }
 
@@ -338,7 +425,7 @@ export class BlockFiles {
     }
     const byte = new Uint8Array(1);
     if (file.readAt(byte, offset) === 0) return;
-    if (file.readCachedAt(byte, offset)) this.#cachedReads = "yes";
+    if (file.readCachedAt(byte, 0, 1, offset)) this.#cachedReads = "yes";
     else if (++this.#refusals === REFUSALS_MAX) this.#cachedReads = "no";
   }
 
@@ -379,6 +466,9 @@ export class BlockFiles {
     bytes: Uint8Array,
     offset: number,
   ): Promise<number> {
+    if (!this.#open.has(number) && this.#files.prepareOpen) {
+      await this.#files.prepareOpen(this.#pathOf(number));
+    }
     while (!this.#mayOpen(number)) {
       await new Promise<void>((resolve) => this.#queue.push(resolve));
     }

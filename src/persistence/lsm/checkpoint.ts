@@ -39,6 +39,8 @@ export interface CheckpointParts {
 /** The destination of a snapshot of the dirty keys. It is no file, but written like one. */
 export class Checkpoint {
   readonly format = "store";
+  /** Writers wait until the log has its next file, and a step between two syncs would prolong that. */
+  readonly whenReady: Promise<void>;
   readonly #parts: CheckpointParts;
   readonly #batch: Batch;
   #mark: Mark | undefined = undefined;
@@ -48,6 +50,7 @@ export class Checkpoint {
 
   constructor(parts: CheckpointParts) {
     this.#parts = parts;
+    this.whenReady = parts.whenLogNamed;
     this.#batch = parts.begin();
   }
 
@@ -77,7 +80,6 @@ export class Checkpoint {
 
   async finishLater(): Promise<void> {
     const mark = this.#mark!;
-    await this.#parts.whenLogNamed;
     for (const _ of this.#isDiscarded ? [] : this.#files!.steps) {
       await this.#batch.ready();
       await new Promise<void>(this.#parts.afterWaitingEvents);

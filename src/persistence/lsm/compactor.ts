@@ -18,7 +18,7 @@ import {
   pickMeasuring,
 } from "./live_bytes.ts";
 import { parseName } from "./names.ts";
-import type { LsmOptions } from "./options.ts";
+import { type LsmOptions, tableOptionsOf } from "./options.ts";
 import type { StateLog } from "./state_log.ts";
 import type { Counters } from "./statistics.ts";
 import { sumBytes, type TableInfo } from "./table_info.ts";
@@ -234,11 +234,6 @@ export class Compactor {
     const levels = state.levels.map(() => [] as readonly TableInfo[]);
     levels[task.fromLevel] = upper;
     if (lower.length > 0) levels[task.toLevel] = lower;
-    const { blockBytes, bitsPerKey, compress } = this.#options;
-    // Each table in level 0 costs every lookup a filter check.
-    const tableBytes = task.toLevel === 0
-      ? 0xffffffff
-      : this.#options.tableBytes;
     const work = this.#tables.compact({
       levels,
       ...lower.length > 0 ? { lowerLevel: task.toLevel } : {},
@@ -246,7 +241,7 @@ export class Compactor {
       isBottom: task.isBottom,
       numbers: this.#log.takeNumbers(count),
       dropsApplied: state.lastDrop,
-      options: { blockBytes, tableBytes, bitsPerKey, compress },
+      options: tableOptionsOf(this.#options, task.toLevel),
     });
     this.onMerge(work);
     const written = await work;

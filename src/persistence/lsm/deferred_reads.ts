@@ -5,64 +5,57 @@
 
 import type { Core } from "../../core/mod.ts";
 import { FetchWouldBlock } from "../../keyspace/mod.ts";
+import { Latch } from "./latch.ts";
+import type { OnMiss } from "./lookups.ts";
 
 /** One instance, because a stack trace costs more than a fetch. */
 export const WOULD_BLOCK: FetchWouldBlock = new FetchWouldBlock();
 
-/** Decides which fetches are deferred, and keeps their reads until the command is postponed. */
+/** Decides which fetches are deferred, and gathers their reads until the command is postponed. */
 export class DeferredReads {
   /** Reads that were known to need a device. */
   misses = 0;
+  /** The reads since the last `take`. */
+  latch: Latch = new Latch();
   readonly #core: Pick<Core, "isAbandonable">;
-  /** The read of the fetch that has last abandoned a command. */
-  #abandoning: Promise<void> | undefined = undefined;
-  /** The reads of the running probe. */
-  #probed: Promise<void>[] | undefined = undefined;
+  #isProbing = false;
 
   constructor(core: Pick<Core, "isAbandonable">) {
     this.#core = core;
   }
 
-  /** The `OnMiss` of a key or page that the running command needs. */
-  readonly onMiss = (): boolean => {
+  /** For a key or page that the running command needs. */
+  readonly onMiss: OnMiss = () => {
     this.misses++;
-    this.#abandoning = undefined;
-    return this.#core.isAbandonable?.() === true;
+    return this.#core.isAbandonable?.() === true ? this.latch : undefined;
   };
 
-  /** The `OnMiss` of an optional page, which only a probe defers. */
-  readonly onOptionalMiss = (): boolean => {
-    if (this.#probed === undefined) return false;
+  /** For an optional page, which only a probe defers. */
+  readonly onOptionalMiss: OnMiss = () => {
+    if (!this.#isProbing) return undefined;
     this.misses++;
-    return true;
+    return this.latch;
   };
 
-  /** Notes the read of a deferred fetch. */
-  add(read: Promise<void>): void {
-    if (this.#probed === undefined) this.#abandoning = read;
-    else this.#probed.push(read);
+  /** Whether there is anything to wait for. */
+  get hasReads(): boolean {
+    return this.latch.count > 0;
   }
 
-  /** Whether `take` has a read. */
-  get hasRead(): boolean {
-    return this.#abandoning !== undefined;
+  /** Resolves when the reads so far have ended. */
+  take(): Promise<void> {
+    const { latch } = this;
+    this.latch = new Latch();
+    return latch.whenOpen();
   }
 
-  /** Takes the read for which a kernel or a handler has just been abandoned, if there is one. */
-  take(): Promise<void> | undefined {
-    const read = this.#abandoning;
-    this.#abandoning = undefined;
-    return read;
-  }
-
-  /** Runs a probe, and returns the reads that it has started. */
-  collect(probe: () => void): Promise<void>[] {
-    const reads = this.#probed = [];
+  /** Runs work whose optional pages are to be waited for. */
+  probe(work: () => void): void {
+    this.#isProbing = true;
     try {
-      probe();
+      work();
     } finally {
-      this.#probed = undefined;
+      this.#isProbing = false;
     }
-    return reads;
   }
 }

@@ -7,7 +7,18 @@
 import { concatenated } from "../../base/byte_string.ts";
 import { FileError } from "../../base/file_error.ts";
 import { type LazyPieces, u32Bytes } from "../../base/pieces.ts";
-import { type ColdStore, type Core, problemText } from "../../core/mod.ts";
+import {
+  type ColdStore,
+  type Core,
+  FETCH_ABSENT,
+  FETCH_AWAITED,
+  FETCH_MAY_WAIT,
+  FETCH_PRESENT,
+  FETCH_TO_REPLACE,
+  PAGE_KEY_BYTES,
+  PAGE_OPTIONAL,
+  problemText,
+} from "../../core/mod.ts";
 import type { Keyspace } from "../../keyspace/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
 import { blessedKeys } from "../snapshots/blessed.ts";
@@ -18,12 +29,17 @@ import { LsmCorruption, LsmUnusable } from "./errors.ts";
 import { ExpiryIndex } from "./expiry_index.ts";
 import { FreedBytes } from "./freed_bytes.ts";
 import type { LiveBytes } from "./live_bytes.ts";
-import type { OnMiss, Visited } from "./lookups.ts";
+import {
+  LEAVES_ABSENCE,
+  LEAVES_RESULT,
+  type OnMiss,
+  TAKES_PRESENT,
+  type Visited,
+} from "./lookups.ts";
 import { decodeMark, type Mark, type StoredDatabase } from "./mark.ts";
 import { StoredObserverState } from "./observer_state.ts";
 import { PageCollector } from "./page_collector.ts";
 import type { StoredPageFiles } from "./page_files.ts";
-import { idOfPage, pageKey } from "./page_keys.ts";
 import { type PageReader, PageStore } from "./page_store.ts";
 import type { Entry } from "./scan.ts";
 import { SlotCounts } from "./slot_counts.ts";
@@ -128,6 +144,7 @@ export class KeyStore implements ColdStore {
   #waiters: CheckpointWaiter[] = [];
   /** A checkpoint is being committed, or drops what it has replaced. */
   #isStoring = false;
+  #takenBytes = 0;
   /** Look-ups that asked the store. */
   fetches = 0;
   /** Of these, those that read a file. */
@@ -157,7 +174,6 @@ export class KeyStore implements ColdStore {
       core,
       swap: parts.swap,
       read: this.pageReader(),
-      deferred: this.deferred,
       whenSettled: parts.whenSettled,
     });
     this.observerState = new StoredObserverState(store);
@@ -210,44 +226,40 @@ export class KeyStore implements ColdStore {
     const readAhead: OnMiss = (key) => {
       const { x } = this.#core;
       for (let i = 0, count = x.pagesAhead(); i < count; i++) {
-        this.store.hint(pageKey(idOfPage(key), x.pageAheadAt(i)), version);
+        this.store.hint(this.#aheadKey(i), version);
       }
       return onNeededMiss(key);
     };
-    return (key, visit, isOptional) => {
-      const onMiss = isOptional ? this.deferred.onOptionalMiss : readAhead;
+    return (key, visit, urgency) => {
+      const onMiss = urgency === PAGE_OPTIONAL
+        ? this.deferred.onOptionalMiss
+        : readAhead;
       try {
         const visited = this.store.visitNow(
           key,
           visit,
           version,
           onMiss,
-          this.#isInScript,
+          this.#flags,
         );
-        return typeof visited === "boolean"
-          ? visited
-          : this.#withChain(visited, key, version);
+        if (visited === "deferred") this.#readChain(version);
+        return visited;
       } catch (error) {
         throw this.#unreadable(error);
       }
     };
   }
 
-  /** The read of a page, together with those of the pages that it is a delta of. */
-  #withChain(
-    read: Promise<void>,
-    key: Uint8Array,
-    version?: Version,
-  ): Promise<void> {
+  #aheadKey(index: number): Uint8Array {
+    return this.#core.view(this.#core.x.pageAheadKey(index), PAGE_KEY_BYTES);
+  }
+
+  /** Reads the pages that one which has missed is a delta of. */
+  #readChain(version?: Version): void {
     const { x } = this.#core;
-    const count = x.pagesOfChain();
-    if (count === 0) return read;
-    const id = idOfPage(key);
-    const others = Array.from(
-      { length: count },
-      (_, i) => this.store.warm(pageKey(id, x.pageAheadAt(i)), version),
-    );
-    return Promise.all([read, ...others]).then(() => {});
+    for (let i = 0, count = x.pagesOfChain(); i < count; i++) {
+      this.store.warm(this.#aheadKey(i), this.deferred.latch, version);
+    }
   }
 
   /** Makes the databases what the last checkpoint has, whatever they are. */
@@ -334,11 +346,18 @@ export class KeyStore implements ColdStore {
   // ----------------------------------------------------------------- fetching
 
   /** A script's rollback forgets pages that it has read, and needs again when it is repeated. */
-  get #isInScript(): boolean {
-    return this.#core.isScriptAbandonable !== undefined;
+  get #flags(): number {
+    return this.#core.isScriptAbandonable === undefined ? 0 : LEAVES_RESULT;
   }
 
-  fetch(keyPtr: number, keyLength: number): number {
+  readonly #take = (value: Uint8Array): void => {
+    const room = this.#core.x.coldRoom(value.length);
+    if (room === 0) throw new OutOfMemory();
+    this.#core.u8.set(value, room >>> 0);
+    this.#takenBytes = value.length;
+  };
+
+  fetch(keyPtr: number, keyLength: number, how: number): number {
     const core = this.#core;
     const { monotonicMs } = this.#parts;
     // The command's handler runs instead, after which the key is dropped again.
@@ -350,42 +369,38 @@ export class KeyStore implements ColdStore {
     const isTimed = !this.store.detectsMisses;
     const startMs = isTimed ? monotonicMs() : 0;
     const { fileReads } = this.store;
-    let length = -1;
+    const mayWait = (how & FETCH_MAY_WAIT) !== 0;
+    // Otherwise the lane only asks, and the kernel looks for an absent key again.
+    const flags = (how & FETCH_TO_REPLACE) !== 0
+      ? TAKES_PRESENT
+      : mayWait
+      ? LEAVES_ABSENCE
+      : 0;
     let visited: Visited;
     try {
       visited = this.store.visitNow(
         core.view(keyPtr, keyLength),
-        (value) => {
-          length = value.length;
-          const room = core.x.coldRoom(length);
-          if (room === 0) throw new OutOfMemory();
-          core.u8.set(value, room >>> 0);
-        },
+        this.#take,
         undefined,
         this.deferred.onMiss,
-        this.#isInScript,
+        flags | this.#flags,
       );
     } catch (error) {
       throw this.#unreadable(error);
     }
-    if (typeof visited !== "boolean") {
-      this.deferred.add(visited);
+    if (visited === "deferred") {
+      if (mayWait) return FETCH_AWAITED;
       throw WOULD_BLOCK;
     }
     this.fetches++;
-    if (this.store.fileReads === fileReads) return length;
-    this.fileFetches++;
-    if (isTimed && monotonicMs() - startMs > SLOW_FETCH_MS) this.slowFetches++;
-    return length;
-  }
-
-  prefetch(keyPtr: number, keyLength: number): boolean {
-    if (!this.store.detectsMisses) return false;
-    const read = this.store.warm(this.#core.view(keyPtr, keyLength));
-    if (read === undefined) return false;
-    this.deferred.misses++;
-    this.deferred.add(read);
-    return true;
+    if (this.store.fileReads !== fileReads) {
+      this.fileFetches++;
+      if (isTimed && monotonicMs() - startMs > SLOW_FETCH_MS) {
+        this.slowFetches++;
+      }
+    }
+    if (visited === "present") return FETCH_PRESENT;
+    return visited ? this.#takenBytes : FETCH_ABSENT;
   }
 
   /** Runs look-ups that are not a client's, and leaves them out of the counts of fetches. */
@@ -397,24 +412,13 @@ export class KeyStore implements ColdStore {
     this.slowFetches = slowFetches;
   }
 
-  /** Reads what a look-up of a key will need; undefined if that is all there. */
-  warm(
-    db: number,
-    keyPtr: number,
-    keyLength: number,
-  ): Promise<void> | undefined {
+  /** Begins to read what a look-up of a key will need, for `deferred.take`. `flags` are those of lookups.ts. */
+  warm(db: number, keyPtr: number, keyLength: number, flags: number = 0): void {
     const { x } = this.#core;
     const length = x.coldWants(db, keyPtr, keyLength);
-    return length === 0
-      ? undefined
-      : this.store.warm(this.#core.view(x.coldKey(), length));
-  }
-
-  /** Has the device read a key into the page cache, without anybody waiting for it. */
-  hint(db: number, keyPtr: number, keyLength: number): void {
-    const { x } = this.#core;
-    const length = x.coldWants(db, keyPtr, keyLength);
-    if (length !== 0) this.store.hint(this.#core.view(x.coldKey(), length));
+    if (length === 0) return;
+    const key = this.#core.view(x.coldKey(), length);
+    this.store.warm(key, this.deferred.latch, undefined, flags);
   }
 
   #unreadable(error: unknown): unknown {

@@ -41,7 +41,7 @@ import { findUntouched, spansAround } from "./untouched.ts";
 import { makeTable } from "./versions.ts";
 
 /** Tables that work on them keeps open: those of level 0, and one of each level below. */
-const OPEN_FILES_MAX = 32;
+const OPEN_FILES_MAX = 64;
 /** Blocks that work on tables keeps. It reads them once, so they fit the CPU's cache. */
 const CACHE_BYTES = 256 * 1024;
 /** Lookups need the filters of all of level 0 at once. */

@@ -2,21 +2,38 @@
 
 import { type LsmCore, present } from "../../core/mod.ts";
 import {
-  type Block,
   type BlockFiles,
+  type BlockWaiter,
   invalidBlock,
   neededBlock,
+  WOULD_WAIT,
 } from "./block_files.ts";
-import { CORRUPT, END, FOUND, NEED, TOMBSTONE } from "./codes.ts";
+import { CORRUPT, END, FOUND, NEED, PRESENT, TOMBSTONE } from "./codes.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
+import type { Latch } from "./latch.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
 
-/** Called before a lookup makes a read that is known to wait for a device; true defers the lookup. */
-export type OnMiss = (key: Uint8Array) => boolean;
+/** Called before a lookup makes a read that is known to wait for a device. A latch defers the lookup. */
+export type OnMiss = (key: Uint8Array) => Latch | undefined;
 
-/** Whether a key was found; for a deferred lookup, a promise after which to repeat it. */
-export type Visited = boolean | Promise<void>;
+/** Whether a key was found; or that it has a fingerprint; or that the lookup is to be repeated when its latch opens. */
+export type Visited = boolean | "present" | "deferred";
+
+/** Flags of a lookup: "present" will do for a plain string. */
+export const TAKES_PRESENT = 1;
+/** A result that has waited for it stays for the next lookup: any, or only that there is no value. */
+export const LEAVES_RESULT = 2;
+export const LEAVES_ABSENCE = 4;
+/** Its blocks go to the page cache, and its result is not kept. */
+export const FILLS_PAGE_CACHE = 8;
+
+/** A lookup that waits for a block. */
+interface Deferred extends BlockWaiter {
+  readonly op: number;
+  readonly version: Version;
+  readonly latch: Latch;
+}
 
 /** The lookups of one store. */
 export class Lookups {
@@ -47,7 +64,7 @@ export class Lookups {
   ): Promise<Uint8Array<ArrayBuffer> | null> {
     const { x } = this.#core;
     const version = this.#versions.hold(held);
-    const op = this.#beginLookup(version.ptr, key);
+    const op = this.#beginLookup(version.ptr, key, 0);
     let pinned = 0;
     try {
       for (;;) {
@@ -69,45 +86,51 @@ export class Lookups {
 
   /**
    * Shows the value of a key to `visit`, before the store is used again, holding
-   * the loop up while it reads; false if there is none.
-   *
-   * @param isRepeated the lookup may come again soon, so a result that has waited for it stays
+   * the loop up while it reads, unless `onMiss` defers it.
    */
   visitNow(
     key: Uint8Array,
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version,
     onMiss?: OnMiss,
-    isRepeated: boolean = false,
+    flags: number = 0,
   ): Visited {
     const { x } = this.#core;
-    const op = this.#beginLookup(version.ptr, key);
-    let missed: Block | undefined;
-    const defers = onMiss && ((): boolean => {
-      // `onMiss` may look up other keys.
-      const block = neededBlock(this.#core);
-      if (onMiss(key)) missed = block;
-      return missed !== undefined;
-    });
+    const op = this.#beginLookup(version.ptr, key, flags);
+    let code = NEED;
+    let isDeferred = false;
     try {
-      for (let pinned = 0; missed === undefined;) {
-        const code = x.lookupRun(op);
+      for (let pinned = 0, latch: Latch | undefined;;) {
+        code = x.lookupRun(op);
         x.cacheUnpin(pinned);
+        if (code === PRESENT) return "present";
         if (code !== NEED) return this.#found(op, code, visit);
-        pinned = this.#loadNeeded(op, defers);
+        if (latch !== undefined) {
+          isDeferred = true;
+          this.#defer(op, version, latch, flags);
+          return "deferred";
+        }
+        pinned = this.#loadNeeded(op, onMiss !== undefined);
+        if (pinned !== WOULD_WAIT) continue;
+        // `onMiss` may look up other keys, so the module is asked again what this one needs.
+        latch = onMiss!(key);
+        onMiss = undefined;
+        pinned = 0;
       }
-      return this.#defer(op, version, missed);
     } finally {
-      if (isRepeated) x.lookupLeaveRow(op);
-      if (missed === undefined) x.lookupFree(op);
+      const leaves = code === FOUND
+        ? LEAVES_RESULT
+        : LEAVES_RESULT | LEAVES_ABSENCE;
+      if ((flags & leaves) !== 0) x.lookupLeaveRow(op);
+      if (!isDeferred) x.lookupFree(op);
     }
   }
 
-  /** The block that a look-up needs, pinned; 0 if it is deferred, or for a corrupt filter, which costs no key. */
-  #loadNeeded(op: number, defers?: () => boolean): number {
+  /** The block that a look-up needs, pinned, or WOULD_WAIT; 0 for a corrupt filter, which costs no key. */
+  #loadNeeded(op: number, mayDefer: boolean): number {
     const { x } = this.#core;
     try {
-      return this.#blocks.loadNeededNow(defers);
+      return this.#blocks.loadNeededNow(mayDefer);
     } catch (error) {
       if (!(error instanceof LsmCorruption && x.lookupSkipFilter(op))) {
         throw error;
@@ -117,41 +140,43 @@ export class Lookups {
     }
   }
 
-  /**
-   * Reads what a look-up of a key needs into the cache: a promise of that, or
-   * undefined if nothing is to be read. It never rejects: `visitNow` tells what is wrong.
-   */
-  warm(
-    key: Uint8Array,
-    version: Version = this.#versions.current,
-  ): Promise<void> | undefined {
-    const { x } = this.#core;
-    const op = this.#beginLookup(version.ptr, key);
-    if (this.#advance(op, 0)) return void x.lookupFree(op);
-    return this.#defer(op, version, neededBlock(this.#core));
+  /** Reads what a look-up of a key needs, and joins a latch if that takes time. `visitNow` tells what is wrong. */
+  warm(key: Uint8Array, latch: Latch, version: Version, flags: number): void {
+    const op = this.#beginLookup(version.ptr, key, flags);
+    const isKept = (flags & FILLS_PAGE_CACHE) === 0;
+    if (this.#advance(op, 0, isKept)) this.#core.x.lookupFree(op);
+    else this.#defer(op, version, latch, flags);
   }
 
-  /** Continues a lookup that needs a block as its blocks arrive, and frees it. */
-  #defer(op: number, version: Version, missed: Block): Promise<void> {
+  /** Continues a lookup that has just returned NEED as its blocks arrive, and frees it. */
+  #defer(op: number, version: Version, latch: Latch, flags: number): void {
     this.#versions.hold(version);
-    return new Promise((resolve) => {
-      const onBlock = (block: number): void => {
-        if (block !== 0 && !this.#advance(op, block)) {
-          return this.#blocks.loadLater(neededBlock(this.#core), onBlock);
-        }
-        this.#core.x.lookupFree(op);
-        this.#versions.release(version);
-        resolve();
-      };
-      this.#blocks.loadLater(missed, onBlock);
-    });
+    latch.count++;
+    const lookup: Deferred = {
+      op,
+      version,
+      latch,
+      isDirect: (flags & FILLS_PAGE_CACHE) === 0,
+      onBlock: this.#onBlock,
+      next: undefined,
+    };
+    this.#blocks.loadNeededLater(lookup);
   }
+
+  readonly #onBlock = (waiter: BlockWaiter, block: number): void => {
+    const { op, version, latch, isDirect } = waiter as Deferred;
+    if (block !== 0 && !this.#advance(op, block, isDirect)) {
+      return this.#blocks.loadNeededLater(waiter);
+    }
+    this.#core.x.lookupFree(op);
+    this.#versions.release(version);
+    latch.countDown();
+  };
 
   /** Has the device read the first block into the page cache that a lookup of a key would wait for. */
   hint(key: Uint8Array, version: Version = this.#versions.current): void {
-    const op = this.#beginLookup(version.ptr, key);
+    const op = this.#beginLookup(version.ptr, key, 0);
     if (!this.#advance(op, 0, false)) this.#blocks.readNeededAhead();
-    this.#core.x.lookupLeaveRow(op);
     this.#core.x.lookupFree(op);
   }
 
@@ -159,17 +184,16 @@ export class Lookups {
    * Runs a lookup as far as no read waits; true if it has ended or failed.
    *
    * @param pinned the block that it has asked for, or 0
-   * @param isKept its result is left for the next lookup of the key
+   * @param isKept its result is left for the next lookup of the key, as one that it has found always is
    */
-  #advance(op: number, pinned: number, isKept: boolean = true): boolean {
+  #advance(op: number, pinned: number, isKept: boolean): boolean {
     const { x } = this.#core;
     try {
       for (;;) {
         const code = x.lookupRun(op);
         x.cacheUnpin(pinned);
-        if (isKept && (code === FOUND || code === TOMBSTONE || code === END)) {
-          x.lookupKeep(op, code);
-        }
+        if (code >= 0 && isKept) x.lookupKeep(op, code);
+        else if (code >= 0) x.lookupLeaveRow(op);
         if (code !== NEED) return true;
         pinned = this.#blocks.loadNeededCached();
         if (pinned === 0) return false;
@@ -180,9 +204,15 @@ export class Lookups {
     }
   }
 
-  #beginLookup(version: number, key: Uint8Array): number {
+  #beginLookup(version: number, key: Uint8Array, flags: number): number {
+    const core = this.#core;
     return present(
-      this.#core.x.lookupNew(version, this.#core.put(key), key.length),
+      core.x.lookupNew(
+        version,
+        core.put(key),
+        key.length,
+        flags & TAKES_PRESENT,
+      ),
     );
   }
 

@@ -236,7 +236,9 @@ export class Losses {
   #hasEntry(key: Uint8Array): boolean {
     const { x } = this.#core;
     const version = this.#versions.current.ptr;
-    const op = present(x.lookupNew(version, this.#core.put(key), key.length));
+    const op = present(
+      x.lookupNew(version, this.#core.put(key), key.length, false),
+    );
     let pinned = 0;
     try {
       for (;;) {

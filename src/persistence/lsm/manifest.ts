@@ -24,7 +24,7 @@ import { CURRENT, CURRENT_NEW, manifestName, parseName } from "./names.ts";
 export type Checksum = (bytes: Uint8Array) => number;
 
 /** Earlier versions are read too (docs/internals/formats/lsm.md#earlier-versions). */
-const FORMAT_VERSION = 6;
+const FORMAT_VERSION = 7;
 /** "AiKvLSMM" */
 const MAGIC = 0x4d4d534c764b6941n;
 const HEADER_BYTES = 16;

@@ -14,6 +14,8 @@ export interface LsmOptions extends TableOptions {
   readonly openFilesMax: number;
   /** Entries gathered in memory before they are written as a table of level 0. */
   readonly batchBytes: number;
+  /** Further bits for the filters of level 0, which a lookup asks one by one. */
+  readonly level0ExtraBits: number;
   /** Tables in level 0 that start a compaction. */
   readonly level0Compact: number;
   /** Tables in level 0 from which writers are asked to slow down. */
@@ -40,9 +42,26 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   secondarySegmentBytes: 16 * MIB,
   openFilesMax: 512,
   batchBytes: 32 * MIB,
+  level0ExtraBits: 0,
   level0Compact: 4,
   level0Slow: 8,
   level0Stop: 16,
   baseBytes: 64 * MIB,
   levelFactor: 10,
 };
+
+/** The options of a table that is written to a level. */
+export function tableOptionsOf(
+  options: LsmOptions,
+  level: number,
+): TableOptions {
+  const { blockBytes, tableBytes, bitsPerKey, compress } = options;
+  if (level > 0) return { blockBytes, tableBytes, bitsPerKey, compress };
+  // Each table in level 0 costs every lookup a filter check, so none is split.
+  return {
+    blockBytes,
+    tableBytes: 0xffffffff,
+    bitsPerKey: bitsPerKey + options.level0ExtraBits,
+    compress,
+  };
+}

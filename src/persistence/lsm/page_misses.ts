@@ -1,5 +1,6 @@
 /** Lets work on pages give way to others while the device reads. */
 
+import { Latch } from "./latch.ts";
 import type { LsmStore } from "./store.ts";
 import type { Version } from "./versions.ts";
 
@@ -22,9 +23,9 @@ export class PageMisses {
   }
 
   /** The `OnMiss` of the work's lookups. */
-  readonly onMiss = (key: Uint8Array): false => {
+  readonly onMiss = (key: Uint8Array): undefined => {
     const name = key.join();
-    if (!this.#isAttempting || this.#seen.has(name)) return false;
+    if (!this.#isAttempting || this.#seen.has(name)) return undefined;
     this.#seen.add(name);
     this.#key = key.slice();
     throw MISSED;
@@ -39,7 +40,9 @@ export class PageMisses {
       return undefined;
     } catch (error) {
       if (error !== MISSED) throw error;
-      return this.#store.warm(this.#key, this.#version) ?? Promise.resolve();
+      const latch = new Latch();
+      this.#store.warm(this.#key, latch, this.#version);
+      return latch.whenOpen();
     } finally {
       this.#isAttempting = false;
     }

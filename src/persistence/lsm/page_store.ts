@@ -3,9 +3,15 @@
  * the swap file, and converts values that have grown large.
  */
 
-import { type Core, PAGE_KEY_BYTES, type PageHost } from "../../core/mod.ts";
+import {
+  type Core,
+  PAGE_AWAITED,
+  PAGE_KEY_BYTES,
+  PAGE_NEEDED,
+  type PageHost,
+} from "../../core/mod.ts";
 import { OutOfMemory, StoreUnreadable } from "../../keyspace/mod.ts";
-import { type DeferredReads, WOULD_BLOCK } from "./deferred_reads.ts";
+import { WOULD_BLOCK } from "./deferred_reads.ts";
 import type { Visited } from "./lookups.ts";
 import type { SwapFile } from "./swap_file.ts";
 
@@ -18,7 +24,7 @@ const TIDY_STEP = 1024;
 export type PageReader = (
   key: Uint8Array,
   visit: (value: Uint8Array<ArrayBuffer>) => void,
-  isOptional: boolean,
+  urgency: number,
 ) => Visited;
 
 /** Dependencies of a page store. */
@@ -27,7 +33,6 @@ export interface PageStoreParts {
   readonly swap: SwapFile;
   /** Reads from the current version of the store. */
   readonly read: PageReader;
-  readonly deferred: DeferredReads;
   readonly whenSettled: (callback: () => void) => void;
 }
 
@@ -58,19 +63,20 @@ export class PageStore implements PageHost {
     this.#readers.delete(number);
   }
 
-  fetchPage(keyPtr: number, reader: number, isOptional: boolean): number {
+  fetchPage(keyPtr: number, reader: number, urgency: number): number {
+    const isOptional = urgency !== PAGE_NEEDED;
     const key = this.#parts.core.view(keyPtr, PAGE_KEY_BYTES);
     let visited: Visited = false;
     try {
-      visited = this.#readers.get(reader)!(key, this.#take, isOptional);
+      visited = this.#readers.get(reader)!(key, this.#take, urgency);
     } catch (error) {
       if (!isOptional || !isPageFailure(error)) throw error;
     }
-    if (typeof visited === "boolean") this.fetches++;
-    else {
-      this.#parts.deferred.add(visited);
-      if (!isOptional) throw WOULD_BLOCK;
+    if (visited === "deferred") {
+      if (isOptional) return PAGE_AWAITED;
+      throw WOULD_BLOCK;
     }
+    this.fetches++;
     return visited === true ? this.#length : -1;
   }
 

@@ -20,9 +20,9 @@ import {
 import type { MeasureJob } from "./table_worker.ts";
 
 /** Level 0 is merged within itself while it overlaps this many times its size. */
-const LEVEL_0_SMALL_RATIO = 4;
+const LEVEL_0_SMALL_RATIO = 3;
 /** A merge within level 0 includes an older table of up to this times the newer ones. */
-const TIER_RATIO = 2;
+const TIER_RATIO = 1.25;
 /** A compaction reclaims space if at least this share of its input is garbage. */
 const GARBAGE_SHARE_MIN = 1 / 10;
 

@@ -11,7 +11,7 @@ import { HEAT_PARTITION } from "./codes.ts";
 /** Bytes read at once, at most, by whoever goes through a table from front to back. */
 const AHEAD_BYTES_MAX = 256 * 1024;
 /** Tables that are read at the same time, of a few levels and level 0. */
-const AHEAD_TABLES_MAX = 32;
+const AHEAD_TABLES_MAX = 64;
 /** The first step ahead, once a second block is read behind a first. */
 const AHEAD_BYTES_MIN = 32 * 1024;
 

@@ -161,7 +161,7 @@ function storedTimes(
   { parts, version }: Search,
   key: Uint8Array,
 ): Times | Promise<Times> {
-  const times = lookUp(parts, version, key, timesOf);
+  const times = lookUp(parts, version, key, timesOf, true);
   if (!(times instanceof Promise)) return times ?? [];
   return times.then((found) => found ?? [], (error) => {
     if (!isReadFailure(error)) throw error;

@@ -18,12 +18,14 @@ import { type Batch, buildPart, Chunks, type IndexUpkeep } from "./batch.ts";
 import { BlockFiles } from "./block_files.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { Compactor, type ReclaimOutcome } from "./compactor.ts";
+import type { State } from "./edit.ts";
 import { LsmCorruption, LsmUnusable } from "./errors.ts";
+import type { Latch } from "./latch.ts";
 import type { LiveBytes } from "./live_bytes.ts";
 import { Lookups, type OnMiss, type Visited } from "./lookups.ts";
 import { makeDurableDirectory } from "../../base/replace_file.ts";
 import { ASIDE, LOCK, parseName, tableName } from "./names.ts";
-import { DEFAULT_OPTIONS, type LsmOptions } from "./options.ts";
+import { DEFAULT_OPTIONS, type LsmOptions, tableOptionsOf } from "./options.ts";
 import { pendingBytesOf, type Pressure, pressureOf } from "./pick.ts";
 import { recover, type RecoveryReport } from "./recovery.ts";
 import { Scan } from "./scan.ts";
@@ -36,6 +38,7 @@ import {
   isCovered,
   placesOf,
   sumBytes,
+  sumIndexBytes,
   type TableInfo,
 } from "./table_info.ts";
 import type { TableWorker } from "./table_worker.ts";
@@ -77,6 +80,7 @@ export class LsmStore {
   readonly #corrupt = new Map<number, LsmCorruption>();
   /** Removals of tables' files that are under way. */
   readonly #removals = new Set<Promise<void>>();
+  readonly #indexBytes = new WeakMap<State, number>();
   #isBatchOpen = false;
   #isClosed = false;
   #scrubbed = -1;
@@ -119,6 +123,7 @@ export class LsmStore {
       parts.recovered.state,
       (table) => this.#removeTable(table),
     );
+    this.#log.versions.onNew = ({ number }) => this.#blocks.openNew(number);
     this.#lookups = new Lookups(
       parts.core,
       this.#log.versions,
@@ -257,14 +262,19 @@ export class LsmStore {
     visit: (value: Uint8Array<ArrayBuffer>) => void,
     version: Version = this.#log.versions.current,
     onMiss?: OnMiss,
-    isRepeated?: boolean,
+    flags?: number,
   ): Visited {
-    return this.#lookups.visitNow(key, visit, version, onMiss, isRepeated);
+    return this.#lookups.visitNow(key, visit, version, onMiss, flags);
   }
 
   /** See {@linkcode Lookups.warm}. */
-  warm(key: Uint8Array, version?: Version): Promise<void> | undefined {
-    return this.#lookups.warm(key, version);
+  warm(
+    key: Uint8Array,
+    latch: Latch,
+    version: Version = this.#log.versions.current,
+    flags: number = 0,
+  ): void {
+    this.#lookups.warm(key, latch, version, flags);
   }
 
   /** See {@linkcode Lookups.hint}. */
@@ -345,7 +355,7 @@ export class LsmStore {
     }
     this.#isBatchOpen = true;
     const dropsApplied = this.#log.state.lastDrop;
-    const { blockBytes, bitsPerKey, compress, batchBytes } = this.#options;
+    const { batchBytes } = this.#options;
     const jobs: Promise<readonly TableInfo[]>[] = [];
     let waiting = 0;
     const chunks = new Chunks(batchBytes, (given) => {
@@ -354,8 +364,7 @@ export class LsmStore {
         numbers: this.#log.takeNumbers(1),
         epoch,
         dropsApplied,
-        // One table a chunk: in level 0 each costs every look-up.
-        options: { blockBytes, bitsPerKey, compress, tableBytes: 0xffffffff },
+        options: tableOptionsOf(this.#options, 0),
       });
       waiting++;
       // It is awaited, and its failure met, in `commit` or `abandon`.
@@ -538,6 +547,11 @@ export class LsmStore {
   /** The size of all tables. */
   get fileBytes(): number {
     return sumBytes(this.tables);
+  }
+
+  /** The size of their filters and indexes. */
+  get indexBytes(): number {
+    return this.#indexBytes.getOrInsertComputed(this.#log.state, sumIndexBytes);
   }
 
   /** The live data; known only after `limitSpace`. */

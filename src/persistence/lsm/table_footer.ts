@@ -96,10 +96,11 @@ function readProperties(bytes: Uint8Array) {
   properties.u32(); // data blocks
   const firstLength = properties.u32();
   const lastLength = properties.u32();
+  const fingerprintPartitions = properties.u32();
   if (bytes.length !== LSM_PROPERTIES_BYTES + firstLength + lastLength) {
     throw new RangeError("length");
   }
   const lastAt = LSM_PROPERTIES_BYTES + firstLength;
   const first = bytes.slice(LSM_PROPERTIES_BYTES, lastAt);
-  return { ...counts, first, last: bytes.slice(lastAt) };
+  return { ...counts, fingerprintPartitions, first, last: bytes.slice(lastAt) };
 }

@@ -36,6 +36,8 @@ export interface TableInfo {
   readonly filterStored: number;
   /** 0 without a filter, and in format 1, whose filter holds this number. */
   readonly filterProbes: number;
+  /** They follow the filter, from format 3 on. */
+  readonly fingerprintPartitions: number;
 }
 
 /** Hides the keys from `from` up to, not including, `to` in older tables. */
@@ -65,17 +67,20 @@ export function writeTableInfo(out: ByteWriter, table: TableInfo): void {
   assert(isValidFormat(table), "the SSTable's format and filter are valid");
   out.u8(table.format);
   out.u8(table.filterProbes);
+  if (table.format >= 3) out.u32(table.fingerprintPartitions);
 }
 
 /** Whether a table's format is a partitioned one, and its filter consists of whole lines. */
 function isValidFormat(table: TableInfo): boolean {
-  const { format, filterStored, filterProbes } = table;
+  const { format, filterStored, filterProbes, fingerprintPartitions } = table;
   if (format < 2 || format > LSM_FORMAT_VERSION) return false;
-  if (filterStored === 0) return true;
+  if (filterStored === 0) return fingerprintPartitions === 0;
   const lastBytes = (filterStored - 1) % LSM_FILTER_PARTITION_STORED_BYTES + 1 -
     LSM_TRAILER_BYTES;
   return lastBytes > 0 && lastBytes % LSM_FILTER_LINE_BYTES === 0 &&
-    table.filterOffset + filterStored <= table.indexOffset &&
+    table.filterOffset + filterStored +
+        fingerprintPartitions * LSM_FILTER_PARTITION_STORED_BYTES <=
+      table.indexOffset &&
     filterProbes >= 1 && filterProbes <= LSM_FILTER_PROBES_MAX;
 }
 
@@ -102,7 +107,9 @@ export function readTableInfo(
     filterStored: record.u32(),
     format: hasFormat ? record.u8() : 1,
     filterProbes: hasFormat ? record.u8() : 0,
+    fingerprintPartitions: 0,
   };
+  if (table.format >= 3) table.fingerprintPartitions = record.u32();
   if (hasFormat && !isValidFormat(table)) {
     throw new RangeError("invalid SSTable format or filter");
   }
@@ -150,6 +157,18 @@ export function keyRange(
 
 export function sumBytes(tables: readonly TableInfo[]): number {
   return tables.reduce((sum, table) => sum + table.fileBytes, 0);
+}
+
+/** The bytes of the filters and indexes of all levels. */
+export function sumIndexBytes(
+  { levels }: { levels: readonly (readonly TableInfo[])[] },
+): number {
+  let bytes = 0;
+  for (const table of levels.flat()) {
+    bytes += table.fileBytes - (table.filterOffset || table.indexOffset) -
+      table.fingerprintPartitions * LSM_FILTER_PARTITION_STORED_BYTES;
+  }
+  return bytes;
 }
 
 /** The level and number of each table that matches, as an edit names them. */

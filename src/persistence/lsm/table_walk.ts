@@ -1,7 +1,7 @@
 /** Steps that the table worker's walks and lookups share. */
 
 import { type LsmCore, present } from "../../core/mod.ts";
-import { END, FOUND, HEAT_SCAN, NEED, TOMBSTONE } from "./codes.ts";
+import { END, FOUND, HEAT_SCAN, NEED, PRESENT, TOMBSTONE } from "./codes.ts";
 import { EMPTY_STATE, type State } from "./edit.ts";
 import { Versions } from "./versions.ts";
 
@@ -91,17 +91,26 @@ export class KeyWalk {
   }
 }
 
-/** What `read` makes of a key's value, if it has one. It is a promise only if a block has to be read, or is corrupt. */
+/**
+ * What `read` makes of a key's value, if it has one. It is a promise only if a block has to be read, or is corrupt.
+ *
+ * @param skipsPlain a string with a fingerprint, which has no expiry, may count as no value
+ */
 export function lookUp<Result>(
   parts: WalkParts,
   version: number,
   key: Uint8Array,
   read: (value: Uint8Array) => Result,
+  skipsPlain: boolean = false,
 ): Result | undefined | Promise<Result | undefined> {
   const { core, core: { x } } = parts;
-  const lookup = present(x.lookupNew(version, core.put(key), key.length));
+  const lookup = present(
+    x.lookupNew(version, core.put(key), key.length, skipsPlain),
+  );
   const resultOf = (code: number): Result | undefined => {
-    if (code === END || code === TOMBSTONE) return undefined;
+    if (code === END || code === TOMBSTONE || code === PRESENT) {
+      return undefined;
+    }
     if (code !== FOUND) parts.fail(code);
     return read(core.view(x.lookupValue(lookup), x.lookupValueLength(lookup)));
   };
@@ -114,7 +123,8 @@ export function lookUp<Result>(
     }
   };
   const code = x.lookupRun(lookup);
-  if (code !== FOUND && code !== END && code !== TOMBSTONE) return finish(code);
+  // Those are NEED and the failures.
+  if (code < 0) return finish(code);
   const result = resultOf(code);
   x.lookupFree(lookup);
   return result;

@@ -28,6 +28,8 @@ interface Counted extends Version {
 export class Versions {
   readonly #core: LsmCore;
   readonly #onGone: (table: TableInfo) => void;
+  /** Told of each table that comes into a version for the first time. */
+  onNew: (table: TableInfo) => void = () => {};
   readonly #tables = new Map<number, Held>();
   readonly #counted = new Map<Version, Counted>();
   #current: Version | null = null;
@@ -96,6 +98,7 @@ export class Versions {
     if (held === undefined) {
       held = { info, ptr: makeTable(this.#core, info), versions: 0 };
       this.#tables.set(info.number, held);
+      this.onNew(info);
     }
     return held;
   }
@@ -132,6 +135,7 @@ export function makeTable(core: LsmCore, info: TableInfo): number {
     info.filterOffset,
     info.filterStored,
     info.filterProbes,
+    info.fingerprintPartitions,
     info.dropsApplied,
     keys,
     first.length,

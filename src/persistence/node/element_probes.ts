@@ -49,7 +49,7 @@ export function hasManyElements({ x }: Core, spec: CommandSpec): boolean {
 }
 
 /**
- * Reads the pages for the command in the current frame; returns the reads that take time.
+ * Begins to read the pages for the command in the current frame.
  *
  * @param isQueued it is part of a transaction, so that no miss at all can abandon it
  */
@@ -59,9 +59,9 @@ export function probeElements(
   db: number,
   spec: CommandSpec,
   isQueued: boolean,
-): Promise<void>[] {
+): void {
   const layout = cachedLayout(spec);
-  if (layout === null) return [];
+  if (layout === null) return;
   const { x } = core;
   const { step, name, score } = layout;
   const argc = x.frameCount();
@@ -70,16 +70,17 @@ export function probeElements(
   // One element has several places only with a score, and options may make some needless.
   const isWorthIt = count > 1 || score >= 0 && argc === AFTER_KEY + step ||
     isQueued && count > 0;
-  if (!isWorthIt) return [];
+  if (!isWorthIt) return;
   if (isQueued) {
     const [ptr, length] = [x.argPtr(1), x.argLength(1)];
-    const head = keys.warm(db, ptr, length);
-    if (head !== undefined) return [head];
+    const { count: before } = keys.deferred.latch;
+    keys.warm(db, ptr, length);
+    if (keys.deferred.latch.count > before) return;
     x.coldDropSurplus();
     core.tryRead(() => x.find(db, ptr, length));
   }
   const entry = x.pagingProbed(db, 1);
-  if (entry === 0) return [];
+  if (entry === 0) return;
   const probe = (): void => {
     for (let i = 0; i < Math.min(count, ELEMENTS_MAX); i++) {
       const at = argc - (count - i) * step;
@@ -87,5 +88,5 @@ export function probeElements(
     }
   };
   // The command meets any failure itself, and reports it.
-  return keys.deferred.collect(() => core.tryRead(probe));
+  keys.deferred.probe(() => core.tryRead(probe));
 }

@@ -38,6 +38,7 @@ import {
 } from "../mod.ts";
 import { PERSISTENCE_OPTIONS } from "../options.ts";
 import { listKeys } from "./background_keys.ts";
+import { Consolidator } from "./consolidator.ts";
 import { DiskLimit } from "./disk_limit.ts";
 import type { LsmFigures } from "./figures.ts";
 import { logProblems, LsmMaintenance } from "./lsm_maintenance.ts";
@@ -46,6 +47,7 @@ import { weighTransaction } from "./lsm_transaction.ts";
 import {
   batchBytes,
   type Budget,
+  type BudgetSettings,
   cacheLimits,
   divide,
 } from "./memory_budget.ts";
@@ -85,10 +87,17 @@ const TRANSACTION_STALLS_MAX = 3;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
- * each for its filter only. A full level 0 stays below the 32 files that a merge
+ * each for its filter only. A full level 0 stays below the 64 files that a merge
  * keeps open.
  */
-const LEVEL_0 = { level0Compact: 8, level0Slow: 22, level0Stop: 30 };
+const LEVEL_0 = {
+  level0ExtraBits: 5,
+  level0Compact: 16,
+  level0Slow: 44,
+  level0Stop: 60,
+};
+/** A level that is far smaller than a full level 0 would only be one more to write. */
+const LEVEL_SIZES = { baseBytes: 256 * 1024 * 1024, levelFactor: 8 };
 
 /**
  * Keys are in the order of a hash, so a block is read for one of them: a small
@@ -122,6 +131,7 @@ export class LsmEngine implements StorageEngine, Engine {
   readonly #server: Server;
   readonly #storage: StorageState;
   readonly #reclaimer: Reclaimer;
+  readonly #consolidator: Consolidator;
   /** Clients whose command waits until there is room. */
   readonly #stalled = new WaitQueue("memory");
   /** How often the EXEC of a client has waited for room. */
@@ -160,6 +170,11 @@ export class LsmEngine implements StorageEngine, Engine {
       if (!this.throttle.isHolding) this.#stalled.resumeAll();
     });
     this.#reclaimer = new Reclaimer(server, keys, storage.appendOnly);
+    this.#consolidator = new Consolidator(
+      server,
+      keys,
+      () => this.#reclaimer.isIdle,
+    );
     this.diskLimit = new DiskLimit(
       server,
       storage,
@@ -188,6 +203,7 @@ export class LsmEngine implements StorageEngine, Engine {
       batchBytes: batchBytes(values.maxmemory),
       openFilesMax: tablesMax,
       ...LEVEL_0,
+      ...LEVEL_SIZES,
     });
     store.followMerges((done) => server.trace.follow("compaction", done));
     const { core, keyspace, json, log } = server;
@@ -279,6 +295,11 @@ export class LsmEngine implements StorageEngine, Engine {
     );
   }
 
+  get #hasManyDirtyPages(): boolean {
+    return this.#server.core.x.pagesChangedBytes() >
+      this.memoryMax * DIRTY_PAGES_SHARE;
+  }
+
   uncounted(read: () => void): void {
     this.keys.uncounted(read);
   }
@@ -300,10 +321,19 @@ export class LsmEngine implements StorageEngine, Engine {
     return isOn && pipelines.parksForStream(client, ptr, length);
   }
 
+  get #settings(): BudgetSettings {
+    const { maxmemory, lsmBlockCacheSize } = this.#storage.options;
+    return {
+      maxmemory,
+      lsmBlockCacheSize,
+      tableIndexBytes: this.keys.store.indexBytes,
+    };
+  }
+
   #budget(): Budget {
     const { keyspace } = this.#server;
     return divide(
-      this.#storage.options,
+      this.#settings,
       this.keys.store.memoryBytes,
       keyspace.capacity.heapBytesMax,
       {
@@ -316,7 +346,7 @@ export class LsmEngine implements StorageEngine, Engine {
   /** Divides `maxmemory`, which is for everything that the process has in memory. */
   #shareMemory(): void {
     const { store } = this.keys;
-    store.limitCache(cacheLimits(this.#storage.options));
+    store.limitCache(cacheLimits(this.#settings));
     const { data: memoryMax, queriesMax, searchIndexesMax, secondaryCache } =
       this.#budget();
     this.indexBytesMax = searchIndexesMax;
@@ -382,6 +412,7 @@ export class LsmEngine implements StorageEngine, Engine {
     this.keys.pageFiles.cron();
     this.maintenance.cron();
     this.#reclaimer.cron();
+    this.#consolidator.cron();
     const isExpiring = this.fetchOverdue(isTimeUp) || this.keys.due.isWaiting;
     const isCollecting = this.keys.collector.run(isTimeUp);
     const isEvicting = this.diskLimit.cron(isTimeUp, this.#mayExpire);
@@ -392,7 +423,7 @@ export class LsmEngine implements StorageEngine, Engine {
       lsmChurn || this.keys.collector.needsCheckpoint ||
       appendOnly.figures.currentBytes > maxmemory * LOG_SHARE ||
       this.keys.pageFiles.newBytes > maxmemory ||
-      x.pagesChangedBytes() > this.memoryMax * DIRTY_PAGES_SHARE ||
+      this.#hasManyDirtyPages ||
       this.#hasManyGraves
     ) this.#needCheckpoint();
     const isTrimming = this.keys.store.secondaryCache.trim(isTimeUp);
@@ -435,6 +466,8 @@ export class LsmEngine implements StorageEngine, Engine {
   ): EvictionResult {
     const { x } = this.#server.core;
     if (x.memoryCounted() <= memoryMax) return "ok";
+    // Until the next cron, they would displace the inner pages of a small pool.
+    if (this.#hasManyDirtyPages) this.#needCheckpoint();
     const result = this.#evictClean(settings, isTimeUp, memoryMax);
     // Pages in the swap file take no memory, but must not pile up on disk either.
     if (result === "fail" || x.pagesChangedBytes() <= this.memoryMax) {

@@ -115,8 +115,12 @@ export class Reclaimer {
     if (this.#isAllowed && !this.#isCompacting) this.#compact(nowMs);
   }
 
+  get isIdle(): boolean {
+    return this.#sample !== undefined && this.#sample.atMs >= this.#idleFromMs;
+  }
+
   get #isAllowed(): boolean {
-    return this.#isOverdue || this.#sample!.atMs >= this.#idleFromMs;
+    return this.#isOverdue || this.isIdle;
   }
 
   /** Whether a checkpoint would change the store. */

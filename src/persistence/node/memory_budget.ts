@@ -26,6 +26,10 @@ const BATCH_BYTES_MAX = 32 * MIB;
 const CACHE_SMALL_SHARE = 1 / 16;
 const CACHE_LARGE_SHARE = 1 / 6;
 const CACHE_LARGE_BYTES_MAX = 128 * MIB;
+/** It grows beyond that, up to this share, for the filters and indexes of a large store: a lookup that lacks them reads twice. */
+const CACHE_SHARE_MAX = 1 / 3;
+/** In the cache, they take so many times their bytes in the files. */
+const CACHED_INDEX_FACTOR = 1.25;
 const CACHE_BYTES_MIN = 8 * MIB;
 const CACHE_BYTES_MAX = 3072 * MIB;
 /**
@@ -39,6 +43,8 @@ export interface BudgetSettings {
   readonly maxmemory: number;
   /** 0 makes it follow `maxmemory`. */
   readonly lsmBlockCacheSize: number;
+  /** The filters and indexes of all SSTables. */
+  readonly tableIndexBytes?: number;
 }
 
 /** Bytes that gather in memory before they are written as a table. */
@@ -51,7 +57,7 @@ export function batchBytes(maxmemory: number): number {
 
 /** The limits of the block cache: of all blocks, and of the data blocks among them. */
 export function cacheLimits(
-  { maxmemory, lsmBlockCacheSize }: BudgetSettings,
+  { maxmemory, lsmBlockCacheSize, tableIndexBytes = 0 }: BudgetSettings,
 ): { readonly cacheBytes: number; readonly dataCacheBytes: number } {
   if (lsmBlockCacheSize !== 0) {
     return { cacheBytes: lsmBlockCacheSize, dataCacheBytes: lsmBlockCacheSize };
@@ -60,6 +66,10 @@ export function cacheLimits(
     CACHE_BYTES_MIN,
     maxmemory * CACHE_SMALL_SHARE,
     Math.min(CACHE_LARGE_BYTES_MAX, maxmemory * CACHE_LARGE_SHARE),
+    Math.min(
+      tableIndexBytes * CACHED_INDEX_FACTOR,
+      maxmemory * CACHE_SHARE_MAX,
+    ),
   );
   return {
     cacheBytes: Math.min(CACHE_BYTES_MAX, bytes),

@@ -8,9 +8,10 @@ import type { Client } from "../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../framework/entries.ts";
 import { until } from "../../framework/wait.ts";
 import type { Server } from "../../server/server.ts";
+import { TAKES_PRESENT } from "../lsm/lookups.ts";
 import type { KeyStore } from "../mod.ts";
 import { hasManyElements } from "./element_probes.ts";
-import { firstArguments } from "./pipeline_keys.ts";
+import { visitFirstArguments } from "./pipeline_keys.ts";
 
 /** Commands behind a waiting one whose keys are read together with its own. */
 const PIPELINE_COMMANDS_MAX = 32;
@@ -23,10 +24,6 @@ const KERNEL_WAITS_MAX = 16;
 interface Waits {
   command: number;
   count: number;
-}
-
-export function allOf(reads: readonly Promise<unknown>[]): Promise<unknown> {
-  return reads.length === 1 ? reads[0] : Promise.all(reads);
 }
 
 export function hasOneKey(entry: CommandEntry): boolean {
@@ -54,31 +51,28 @@ export class PipelineReads {
   /** See `Engine`. A command with many keys or elements is left to the general path, which reads them together. */
   parksForKernel(client: Client, id: number): boolean {
     const { deferred } = this.#keys;
-    if (!deferred.hasRead) return false;
+    if (!deferred.hasReads) return false;
     const { core, lane: { position, left }, table } = this.#server;
     const entry = table.entries[id];
     if (!hasOneKey(entry) || hasManyElements(core, entry.spec)) return false;
     const waits = this.#waitsOf(client);
     if (waits.count >= KERNEL_WAITS_MAX || !core.x.laneRewind()) return false;
-    const reads = [deferred.take()!];
-    this.addFollowing(reads, client, entry, position, left);
-    return this.#park(client, waits, reads);
+    this.addFollowing(client, entry, position, left);
+    return this.#park(client, waits);
   }
 
   /** See `Engine`. It waits once at each place. */
   parksForStream(client: Client, ptr: number, length: number): boolean {
     const waits = this.#waitsOf(client);
     if (waits.count > 0 || client.inMulti) return false;
-    const reads: Promise<unknown>[] = [];
-    this.#add(reads, client.db, ptr, length, STREAM_COMMANDS_MAX);
-    if (reads.length === 0) return false;
+    this.#add(client.db, ptr, length, STREAM_COMMANDS_MAX);
+    if (!this.#keys.deferred.hasReads) return false;
     this.#keys.deferred.misses++;
-    return this.#park(client, waits, reads);
+    return this.#park(client, waits);
   }
 
   /** Adds the reads for the input behind a client's command. A wait must not tell of a key that it may not use. */
   addFollowing(
-    reads: Promise<unknown>[],
     client: Client,
     entry: CommandEntry,
     ptr: number,
@@ -86,11 +80,10 @@ export class PipelineReads {
   ): void {
     if (length === 0) return;
     const isUsable = this.#server.access.usableKeys(client, entry, 0);
-    this.#add(reads, client.db, ptr, length, PIPELINE_COMMANDS_MAX, isUsable);
+    this.#add(client.db, ptr, length, PIPELINE_COMMANDS_MAX, isUsable);
   }
 
   #add(
-    reads: Promise<unknown>[],
     db: number,
     ptr: number,
     bytes: number,
@@ -98,12 +91,14 @@ export class PipelineReads {
     isUsable?: (key: string) => boolean,
   ): void {
     const { core } = this.#server;
-    const keys = firstArguments(core.view(ptr, bytes), commands);
-    for (const { start, length } of keys) {
-      if (isUsable?.(core.text(ptr + start, length)) === false) continue;
-      const read = this.#keys.warm(db, ptr + start, length);
-      if (read !== undefined) reads.push(read);
-    }
+    visitFirstArguments(
+      core.view(ptr, bytes),
+      commands,
+      (start, length, isSet) => {
+        if (isUsable?.(core.text(ptr + start, length)) === false) return;
+        this.#keys.warm(db, ptr + start, length, isSet ? TAKES_PRESENT : 0);
+      },
+    );
   }
 
   #waitsOf(client: Client): Waits {
@@ -114,10 +109,10 @@ export class PipelineReads {
     return waits;
   }
 
-  #park(client: Client, waits: Waits, reads: Promise<unknown>[]): true {
+  #park(client: Client, waits: Waits): true {
     waits.count++;
     this.waits++;
-    until("disk", allOf(reads)).add(client);
+    until("disk", this.#keys.deferred.take()).add(client);
     return true;
   }
 }

@@ -12,9 +12,10 @@ import { FrameArguments } from "../../framework/frame_arguments.ts";
 import { getKeys, hasKeys } from "../../framework/key_positions.ts";
 import { someCommand } from "../../server/execution/queued_commands.ts";
 import type { Server } from "../../server/server.ts";
+import { FILLS_PAGE_CACHE } from "../lsm/lookups.ts";
 import type { KeyStore } from "../mod.ts";
 import { probeElements } from "./element_probes.ts";
-import { allOf, hasOneKey, PipelineReads } from "./pipeline_reads.ts";
+import { hasOneKey, PipelineReads } from "./pipeline_reads.ts";
 
 /** Slow reads since the last look, from which reading ahead is worth it. */
 const SLOW_READS_MIN = 4;
@@ -26,7 +27,7 @@ const SLOW_SHARE_MIN = 1 / 32;
 /** How long it goes on, before reading at once is tried again. */
 const AHEAD_MS = 1000;
 /** The results of more keys might not be kept until the command runs, so those go to the page cache. */
-const AWAITED_KEYS_MAX = 512;
+const KEPT_KEYS_MAX = 512;
 
 /** Waits for the pages of a command's elements: one for each level of a few trees. */
 const ROUNDS_MAX = 8;
@@ -111,18 +112,19 @@ export class Prefetch {
    */
   before(client: Client, entry: CommandEntry): Promise<unknown> | undefined {
     if (!this.#isWanted(client, entry)) return undefined;
-    const missed = this.#keys.deferred.take();
+    const { deferred } = this.#keys;
     // Its kernel has missed, and so would its handler.
-    if (missed !== undefined && hasKeys(entry.spec)) {
-      return this.#waitForMissed(client, entry, missed);
+    if (deferred.hasReads && hasKeys(entry.spec)) {
+      return this.afterMiss(client, entry);
     }
+    // They are left over from a command that did not wait.
+    if (deferred.hasReads) deferred.take();
     const round = this.#rounds.get(client);
     if (round !== undefined) return this.#nextRound(client, entry, round + 1);
-    const reads = this.isOn || entry.traits.runsQueue
-      ? this.#readKeys(client, entry)
-      : [];
-    if (reads.length === 0) return this.#nextRound(client, entry, 0);
-    return this.#waitFor(client, entry, reads);
+    if (this.isOn || entry.traits.runsQueue) this.#readKeys(client, entry);
+    return deferred.hasReads
+      ? this.#wait(client, entry)
+      : this.#nextRound(client, entry, 0);
   }
 
   /** Probes a command's elements, again after a wait: the pages that were read lead to others. */
@@ -131,42 +133,29 @@ export class Prefetch {
     entry: CommandEntry,
     round: number,
   ): Promise<unknown> | undefined {
+    const { deferred } = this.#keys;
     this.#rounds.delete(client);
     if (round === ROUNDS_MAX) return undefined;
-    const reads = this.#probe(client, entry);
-    if (reads.length === 0) return undefined;
+    this.#probe(client, entry);
+    if (!deferred.hasReads) return undefined;
     this.#rounds.set(client, round);
     this.#waits++;
-    return allOf(reads);
+    return deferred.take();
   }
 
-  /** Reads what the command in the current frame missed when it threw `FetchWouldBlock`. */
+  /** The command in the current frame has missed: adds the reads for its other keys. Its elements are probed after the wait. */
   afterMiss(client: Client, entry: CommandEntry): Promise<unknown> {
-    const missed = this.#keys.deferred.take() ?? Promise.resolve();
-    return this.#waitForMissed(client, entry, missed);
-  }
-
-  /** Adds the reads for the command's other keys. Its elements are probed after the wait. */
-  #waitForMissed(
-    client: Client,
-    entry: CommandEntry,
-    missed: Promise<void>,
-  ): Promise<unknown> {
-    const others = hasOneKey(entry) ? [] : this.#readKeys(client, entry);
-    return this.#waitFor(client, entry, [missed, ...others]);
+    if (!hasOneKey(entry)) this.#readKeys(client, entry);
+    return this.#wait(client, entry);
   }
 
   /** Adds the reads for the rest of the client's pipeline. */
-  #waitFor(
-    client: Client,
-    entry: CommandEntry,
-    reads: Promise<unknown>[],
-  ): Promise<unknown> {
+  #wait(client: Client, entry: CommandEntry): Promise<unknown> {
     const { position, left } = this.#server.lane;
-    this.pipelines.addFollowing(reads, client, entry, position, left);
+    this.pipelines.addFollowing(client, entry, position, left);
     this.#waits++;
     this.#rounds.set(client, 0);
-    return allOf(reads);
+    return this.#keys.deferred.take();
   }
 
   /** Visits the command in the current frame, or each that it runs from the client's queue. */
@@ -184,33 +173,23 @@ export class Prefetch {
   }
 
   /** Begins to read the keys that a command declares. */
-  #readKeys(client: Client, outer: CommandEntry): Promise<unknown>[] {
+  #readKeys(client: Client, outer: CommandEntry): void {
     const { core, core: { x } } = this.#server;
-    const keys = this.#keys;
-    const reads: Promise<unknown>[] = [];
     let count = 0;
     this.#eachCommand(client, outer, ({ spec }, db) => {
       for (const { index } of getKeys(spec, new FrameArguments(core, 0))) {
-        const [ptr, length] = [x.argPtr(index), x.argLength(index)];
-        // Where no misses are detected, every read goes through the page cache.
-        const read = ++count > AWAITED_KEYS_MAX && keys.store.detectsMisses
-          ? keys.hint(db, ptr, length)
-          : keys.warm(db, ptr, length);
-        if (read !== undefined) reads.push(read);
+        const flags = ++count > KEPT_KEYS_MAX ? FILLS_PAGE_CACHE : 0;
+        this.#keys.warm(db, x.argPtr(index), x.argLength(index), flags);
       }
     });
-    return reads;
   }
 
   /** Begins to read the pages of a command's elements. */
-  #probe(client: Client, outer: CommandEntry): Promise<unknown>[] {
-    const { core } = this.#server;
-    const reads: Promise<unknown>[] = [];
+  #probe(client: Client, outer: CommandEntry): void {
+    const keys = this.#keys;
     this.#eachCommand(client, outer, (entry, db) => {
-      const isQueued = entry !== outer;
-      if (reads.length >= AWAITED_KEYS_MAX) return;
-      reads.push(...probeElements(core, this.#keys, db, entry.spec, isQueued));
+      if (keys.deferred.latch.count >= KEPT_KEYS_MAX) return;
+      probeElements(this.#server.core, keys, db, entry.spec, entry !== outer);
     });
-    return reads;
   }
 }

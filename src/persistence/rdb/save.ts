@@ -14,6 +14,8 @@ import {
 
 /** Destination of a snapshot that is written between turns. */
 export interface SnapshotOutput {
+  /** A save in the background takes no step before this resolves. */
+  readonly whenReady?: Promise<void>;
   readonly format: SnapshotFormat;
   /** Reader of an RDB; AiKv where nothing is said. */
   readonly form?: RdbForm;
@@ -145,6 +147,7 @@ export class BackgroundSave {
 
   async #run(): Promise<void> {
     const snapshot = this.#snapshot;
+    if (this.#file.whenReady !== undefined) await this.#file.whenReady;
     for (let hasMore = true; hasMore;) {
       await this.#yield();
       if (this.#isOver) return;

@@ -69,6 +69,10 @@ interface Read {
   sectorBytes: number;
 }
 
+function fail({ reader }: Read): void {
+  reader.onRead(reader, undefined, 0);
+}
+
 function addressOf(view: ArrayBufferView): number {
   return Number(Deno.UnsafePointer.value(pointerTo(view)));
 }
@@ -97,6 +101,8 @@ export class DirectReads {
   /** The index in the buffer of the first slot, which is aligned. */
   readonly #firstSlot = -this.#bufferAt & SECTOR_BYTES - 1;
   readonly #slots: (Read | undefined)[] = Array.from({ length: SLOTS });
+  /** By slot and count of small sectors. */
+  readonly #views = Array.from({ length: SLOTS }, (): Uint8Array[] => []);
   /** A stack, so that a light load touches little of the buffer. */
   readonly #freeSlots = Array.from({ length: SLOTS }, (_, i) => SLOTS - 1 - i);
   /** The slots of `#batch`. */
@@ -127,7 +133,8 @@ export class DirectReads {
     const context = new BigUint64Array(1);
     if (this.#libc.ioSetup(IO_SETUP, SLOTS, context) !== 0) return 0n;
     this.#signal = this.#libc.eventfd(0, O_CLOEXEC | O_NONBLOCK);
-    const isHeard = this.#signal >= 0 && loop.listen(this.#signal, this.#reap);
+    const isHeard = this.#signal >= 0 &&
+      loop.listen(this.#signal, this.#reap);
     return isHeard ? context[0] : 0n;
   }
 
@@ -209,7 +216,7 @@ export class DirectReads {
       }
       this.#submit();
     } while (this.#freeSlots.length > 0 && this.#waiting.length > 0);
-    while (this.#failed.length > 0) this.#failed.pop()!.reader.end(false);
+    while (this.#failed.length > 0) fail(this.#failed.pop()!);
   };
 
   readonly #reap = (): void => {
@@ -238,9 +245,17 @@ export class DirectReads {
     }
     if (result === -EINVAL) file.isRefused = true;
     const skipped = offset % sectorBytes;
-    if (result < skipped + length) return reader.end(false);
-    const start = this.#firstSlot + slot * SLOT_BYTES + skipped;
-    reader.room().set(this.#buffer.subarray(start, start + length));
-    reader.end(true);
+    if (result < skipped + length) return fail(read);
+    reader.onRead(reader, this.#viewOf(slot, skipped + length), skipped);
+  }
+
+  /** At least so many bytes of a slot. A new view would cost as much as the copy. */
+  #viewOf(slot: number, bytes: number): Uint8Array {
+    const sectors = Math.ceil(bytes / SMALL_SECTOR_BYTES);
+    const start = this.#firstSlot + slot * SLOT_BYTES;
+    return this.#views[slot][sectors] ??= this.#buffer.subarray(
+      start,
+      start + sectors * SMALL_SECTOR_BYTES,
+    );
   }
 }

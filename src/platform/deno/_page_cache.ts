@@ -38,10 +38,11 @@ type Symbols = Deno.DynamicLibrary<typeof PAGE_CACHE_SYMBOLS>["symbols"];
 export interface CachedFile {
   /** Whether `has` can tell. */
   readonly isMapped: boolean;
+  readonly sizeBytes: number;
   /** False if the first bytes of a range, at least, need the device. It starts no read. */
   has(offset: number, length: number): boolean;
-  /** Fills all of `bytes` without waiting, or returns false. Then the device has begun to read them. */
-  read(bytes: Uint8Array, offset: number): boolean;
+  /** Fills bytes of `target` without waiting, or returns false. Then the device has begun to read them. */
+  read(target: Uint8Array, at: number, length: number, offset: number): boolean;
   /** Has the device begin to read a range into the page cache. */
   fill(offset: number, length: number): void;
   /** To be called before the file is closed. */
@@ -66,7 +67,7 @@ export function bindPageCache(libc: Symbols): OpenCached {
 
   return class File implements CachedFile {
     readonly #descriptor: number;
-    readonly #sizeBytes: number;
+    readonly sizeBytes: number;
     /** The address of the mapping; 0 if there is none. */
     #address = 0;
 
@@ -75,7 +76,7 @@ export function bindPageCache(libc: Symbols): OpenCached {
 
     private constructor(descriptor: number, sizeBytes: number) {
       this.#descriptor = descriptor;
-      this.#sizeBytes = sizeBytes;
+      this.sizeBytes = sizeBytes;
       libc.posix_fadvise(descriptor, 0n, 0n, POSIX_FADV_RANDOM);
       const size = BigInt(sizeBytes);
       const at = libc.mmap(null, size, PROT_NONE, MAP_SHARED, descriptor, 0n);
@@ -88,7 +89,7 @@ export function bindPageCache(libc: Symbols): OpenCached {
 
     has(offset: number, length: number): boolean {
       const isInside = offset >= 0 && length >= 1 &&
-        offset + length <= this.#sizeBytes;
+        offset + length <= this.sizeBytes;
       if (!this.isMapped || !isInside) return true;
       const skipped = offset % pageBytes;
       const bytes = Math.min(skipped + length, BUFFER_BYTES);
@@ -105,14 +106,19 @@ export function bindPageCache(libc: Symbols): OpenCached {
       return true;
     }
 
-    read(bytes: Uint8Array, offset: number): boolean {
+    read(
+      target: Uint8Array,
+      at: number,
+      length: number,
+      offset: number,
+    ): boolean {
       const file = this.#descriptor;
-      for (let done = 0; done < bytes.length;) {
-        vector[2] = Math.min(bytes.length - done, BUFFER_BYTES);
+      for (let done = 0; done < length;) {
+        vector[2] = Math.min(length - done, BUFFER_BYTES);
         const from = BigInt(offset + done);
         const count = libc.preadv2(file, vectorAt, 1, from, RWF_NOWAIT);
         if (count <= 0) return false;
-        bytes.set(buffer.subarray(0, count), done);
+        target.set(buffer.subarray(0, count), at + done);
         done += count;
       }
       return true;
@@ -125,7 +131,7 @@ export function bindPageCache(libc: Symbols): OpenCached {
 
     close(): void {
       if (!this.isMapped) return;
-      libc.munmap(BigInt(this.#address), BigInt(this.#sizeBytes));
+      libc.munmap(BigInt(this.#address), BigInt(this.sizeBytes));
       this.#address = 0;
     }
   }.open;

@@ -172,6 +172,10 @@ export class DenoFiles extends PathOperations implements Files {
     return new DenoFile(file, path);
   }
 
+  prepareOpen(path: string): Promise<unknown> {
+    return Deno.stat(path).catch(() => {});
+  }
+
   openPositioned(path: string): PositionedFile {
     const calls = this.#deviceCalls;
     return calls ? new DeviceFile(path, calls) : new DescriptorFile(path, "r");

@@ -18,7 +18,7 @@ const LEAVING = 16;
 /** The LSM store: its lock and manifest, tables being written and copied. */
 const STORE_FILES = 16;
 /** Tables that the thread for tables reads (src/persistence/lsm/local_tables.ts). */
-const WORKER_TABLES = 32;
+const WORKER_TABLES = 64;
 /** Tables that look-ups keep open: a share of all descriptors. */
 const TABLES_SHARE = 1 / 16;
 const TABLES_MIN = 4;

@@ -46,6 +46,8 @@ export class World {
   build: "aikv" | "aikv_invariants" = "aikv";
   /** If set, every wall clock shows this Unix time. Timers and monotonic clocks still run. */
   wallClockMs: number | undefined = undefined;
+  /** If set, servers miss the page cache at times, and read past it or by the fallback. */
+  reads: string | undefined = Deno.env.get("AIKV_TEST_READS");
   readonly #lastEvents: string[] = [];
   #history = 0x811c9dc5;
 
@@ -86,6 +88,11 @@ export class World {
   ): Promise<SimulatedServer> {
     const server = new SimulatedServer(this, name, settings);
     if (onServing !== undefined) server.onServing = onServing;
+    if (this.reads !== undefined) {
+      const random = new SeededRandom(this.seed + this.servers.length);
+      server.files.isCached = () => random.chance(CACHED_SHARE);
+      server.files.hasDirectReads = this.reads === "direct";
+    }
     this.servers.push(server);
     await server.start();
     return server;
@@ -132,6 +139,9 @@ export class World {
   }
 }
 
+/** Enough for a server to find soon that its file system tells misses. */
+const CACHED_SHARE = 0.7;
+
 /** Runs a test in a world of its own. If it fails, the seed is printed. */
 export async function simulate<T>(
   test: (world: World) => Promise<T>,
@@ -147,4 +157,15 @@ export async function simulate<T>(
   } finally {
     uninstall();
   }
+}
+
+/** `simulate` above a device. The seed chooses the way of reading, unless `AIKV_TEST_READS` does. */
+export function simulateOnDevice<T>(
+  test: (world: World) => Promise<T>,
+  seed = testSeed(),
+): Promise<T> {
+  return simulate((world) => {
+    world.reads ??= seed % 2 === 0 ? "direct" : "threads";
+    return test(world);
+  }, seed);
 }

@@ -12,7 +12,7 @@ const PROGRAM = `
   const file = new DenoFiles(deviceCalls).openPositioned("file");
   const read = (offset: number, length: number) => {
     const guarded = new Uint8Array(length + 2).fill(255);
-    const isRead = file.readCachedAt?.(guarded.subarray(1, -1), offset);
+    const isRead = file.readCachedAt?.(guarded, 1, length, offset);
     const expected = [255, ...data.subarray(offset, offset + length), 255];
     if (isRead && guarded.join() !== expected.join()) throw new Error("wrong bytes");
     return isRead;

@@ -4,7 +4,9 @@ import { strict as assert } from "node:assert";
 import type { Files, PositionedFile } from "../../../../src/base/interfaces.ts";
 import { LsmCore } from "../../../../src/core/mod.ts";
 import { BlockFiles } from "../../../../src/persistence/lsm/block_files.ts";
-import { lsmModule } from "./_store.ts";
+import { Latch } from "../../../../src/persistence/lsm/latch.ts";
+import { MemoryFiles } from "../../../_support/memory_files.ts";
+import { bytes, lsmModule, openStore, write } from "./_store.ts";
 
 /** Tables whose background reads end with `finishReads`, and which fail once closed. */
 async function openTables(openMax: number): Promise<
@@ -51,4 +53,28 @@ Deno.test("a synchronous read succeeds while all open tables are read in the bac
   assert.deepEqual(await Promise.all(reads), [BYTES.length, BYTES.length]);
   blocks.aheadNow(4, 0, BYTES);
   assert.equal(blocks.openCount, 2);
+});
+
+Deno.test("after a miss, a closed table is opened only once its inode has been read in the background", async () => {
+  const files = new MemoryFiles();
+  files.isCached = () => true;
+  const store = await openStore(files, { openFilesMax: 1, cacheBytes: 0 });
+  await write(store, [["a", "1"]]);
+  await write(store, [["b", "2"]]);
+  assert.ok(store.getNow(bytes("a")));
+  files.isCached = () => false;
+  assert.ok(store.getNow(bytes("a")));
+  files.isCached = () => true;
+  const inode = Promise.withResolvers();
+  files.prepareOpen = () => inode.promise;
+  files.openPositioned = () => assert.fail("it is opened at once");
+  const latch = new Latch();
+  const visit = () =>
+    store.visitNow(bytes("b"), () => {}, undefined, () => latch);
+  assert.equal(visit(), "deferred");
+  delete files.openPositioned;
+  inode.resolve();
+  await latch.whenOpen();
+  assert.equal(visit(), true);
+  await store.close();
 });

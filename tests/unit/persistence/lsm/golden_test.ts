@@ -145,7 +145,7 @@ Deno.test("a table is what the document says", async () => {
   ] = Array.from({ length: 6 }, footer.u32);
   assert.deepEqual(
     [footer.u32(), footer.u32(), footer.u32()],
-    [number, 2, PROBES],
+    [number, 3, PROBES],
   );
   assert.equal(footer.u32(), core.crc32c(file.subarray(-48, -12)));
   assert.equal(text(footer.take(8)), "AiKvLSMT");
@@ -235,7 +235,7 @@ Deno.test("a manifest is what the document says", async () => {
   const file = files.readFile(`${DIRECTORY}/${name}`);
   const reader = new Reader(file);
   assert.equal(text(reader.take(8)), "AiKvLSMM");
-  assert.equal(reader.u32(), 6);
+  assert.equal(reader.u32(), 7);
   assert.equal(reader.u32(), core.crc32c(file.subarray(0, 12)));
   const records: Reader[] = [];
   while (reader.at < file.length) {
@@ -257,7 +257,8 @@ Deno.test("a manifest is what the document says", async () => {
   assert.deepEqual([edit.bytes(), edit.bytes()], ["", "user:1039"]);
   assert.deepEqual([edit.u64(), edit.u64()], [ENTRIES.length, 6]);
   edit.take(8 * 4 + 4 * 5);
-  assert.deepEqual([edit.u8(), edit.u8()], [2, PROBES], "format and probes");
+  assert.deepEqual([edit.u8(), edit.u8()], [3, PROBES], "format and probes");
+  assert.equal(edit.u32(), 0, "fingerprint partitions");
   assert.deepEqual([edit.u8(), edit.u64()], [5, 1], "the epoch");
   assert.deepEqual([edit.u8(), edit.u64()], [7, number + 1], "the next number");
   assert.deepEqual([edit.u8(), edit.bytes()], [6, "mark"]);
@@ -269,6 +270,7 @@ const FORMAT_2 = new URL("./golden/format_2/", import.meta.url);
 const FORMAT_3 = new URL("./golden/format_3/", import.meta.url);
 const FORMAT_4 = new URL("./golden/format_4/", import.meta.url);
 const FORMAT_5 = new URL("./golden/format_5/", import.meta.url);
+const FORMAT_6 = new URL("./golden/format_6/", import.meta.url);
 const CURRENT = new URL("./golden/current/", import.meta.url);
 
 function loadGolden(folder: URL): MemoryFiles {
@@ -311,11 +313,11 @@ Deno.test("a store that version 1 wrote is read, and compaction converts it", as
   await assertHolds(store, ENTRIES);
   await write(store, [ENTRIES[5]]);
   await store.close();
-  assert.deepEqual(tableFormats(files), [1, 2]);
+  assert.deepEqual(tableFormats(files), [1, 3]);
   store = await openStore(files);
   await assertHolds(store, ENTRIES);
   await store.compactAll();
-  assert.deepEqual(new Set(tableFormats(files)), new Set([2]));
+  assert.deepEqual(new Set(tableFormats(files)), new Set([3]));
   await assertHolds(store, ENTRIES);
   await store.close();
 });
@@ -347,8 +349,8 @@ Deno.test("a table of version 1 with a corrupt filter, index or properties is sa
   }
 });
 
-Deno.test("the stores that versions 2 to 5 wrote are read", async () => {
-  for (const folder of [FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5]) {
+Deno.test("the stores that versions 2 to 6 wrote are read", async () => {
+  for (const folder of [FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5, FORMAT_6]) {
     const store = await openStore(loadGolden(folder));
     await assertHolds(store, MANY_ENTRIES);
     await store.close();

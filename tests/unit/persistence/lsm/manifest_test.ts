@@ -33,13 +33,15 @@ function table(number: number, first: string, last: string): TableInfo {
     epochFrom: 3,
     epochTo: 2 ** 50,
     dropsApplied: 1,
-    indexOffset: 500,
+    indexOffset: 1500,
     indexStored: 20,
     filterOffset: 400,
     filterStored: 73,
-    ...(number % 2 === 0
-      ? { format: 1, filterProbes: 0 }
-      : { format: 2, filterProbes: 6 }),
+    ...[
+      { format: 1, filterProbes: 0, fingerprintPartitions: 0 },
+      { format: 2, filterProbes: 6, fingerprintPartitions: 0 },
+      { format: 3, filterProbes: 6, fingerprintPartitions: 1 },
+    ][number % 3],
   };
 }
 
@@ -130,21 +132,21 @@ Deno.test("a descriptor with an unknown format or an impossible filter is refuse
       [-1, 0],
       [-1, 17],
       [-2, 1],
-      [-2, 3],
+      [-2, 4],
       [-6, 72],
       [-6, 9],
       [-8, 1],
     ]
   ) {
     assert.throws(
-      () => decodeEdit(valid.with(at, byte)),
+      () => decodeEdit(new Uint8Array([...valid.with(at, byte), 0, 0, 0, 0])),
       /invalid SSTable format/,
     );
   }
 });
 
 Deno.test("a manifest of a later format is refused as that, not as corrupt", () => {
-  const header = new Uint8Array([...bytes("AiKvLSMM"), 7, 0, 0, 0, 0, 0, 0, 0]);
+  const header = new Uint8Array([...bytes("AiKvLSMM"), 8, 0, 0, 0, 0, 0, 0, 0]);
   new DataView(header.buffer).setUint32(
     12,
     checksum(header.subarray(0, 12)),
@@ -152,7 +154,7 @@ Deno.test("a manifest of a later format is refused as that, not as corrupt", () 
   );
   assert.throws(() => readManifest("MANIFEST-000001", header, checksum), {
     name: "LsmUnusable",
-    message: /has format version 7/,
+    message: /has format version 8/,
   });
 });
 

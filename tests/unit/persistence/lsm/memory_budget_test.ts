@@ -11,6 +11,16 @@ import {
 const MIB = 1024 * 1024;
 const NOTHING = { searchIndexes: 0, queries: 0 };
 
+Deno.test("the automatic block cache grows with the store's filters and indexes, up to a third", () => {
+  const mibOf = (indexMib) =>
+    cacheLimits({
+      maxmemory: 600 * MIB,
+      lsmBlockCacheSize: 0,
+      tableIndexBytes: indexMib * MIB,
+    }).cacheBytes / MIB;
+  assert.deepEqual([10, 120, 1000].map(mibOf), [100, 150, 200]);
+});
+
 Deno.test("the block cache follows maxmemory unless its size is set", () => {
   const sizesMib = [1, 384, 768, 2048, 8192, 100_000].map((mib) =>
     cacheLimits({ maxmemory: mib * MIB, lsmBlockCacheSize: 0 }).cacheBytes / MIB

@@ -1,83 +1,9 @@
 /** Fetches that miss the page cache, where the file system reports that. */
 
 import { strict as assert } from "node:assert";
-import { firstArguments } from "../../../../src/persistence/node/pipeline_keys.ts";
-import { MemoryFiles } from "../../../_support/memory_files.ts";
-import { openEngine } from "../../commands/lsm_harness.ts";
-import { TestServer } from "../../commands/server_harness.ts";
+import { visitFirstArguments } from "../../../../src/persistence/node/pipeline_keys.ts";
 import { Storage } from "../../../../src/persistence/node/storage.ts";
-
-const KEYS = 20;
-/** Each value fills a block of its own. */
-const VALUE = "v".repeat(5000);
-const BULK = `$5000\r\n${VALUE}\r\n`;
-
-/** A server whose keys `key:N` are on disk only, and whose background reads wait. */
-class ColdServer {
-  /** Reads that were not answered from the page cache. */
-  reads = 0;
-  readonly #gate = Promise.withResolvers<void>();
-
-  private constructor(readonly test: TestServer, readonly files: MemoryFiles) {}
-
-  static async start(
-    settings: Record<string, string> = {},
-    isSupported = true,
-    command = "PING",
-  ): Promise<ColdServer> {
-    const files = new MemoryFiles();
-    files.isCached = () => isSupported;
-    const test = await TestServer.start(
-      { "storage-engine": "lsm", maxmemory: "1gb", save: "", ...settings },
-      files,
-    );
-    const engine = await openEngine(test, files);
-    assert.ok(await test.server.get(Storage).appendOnly.loadAtStart());
-    test.stopRecording();
-    const client = test.connect();
-    for (let i = 0; i < KEYS; i++) await client.send(`SET key:${i} ${VALUE}`);
-    assert.match(await client.send(command), /^[+:]/);
-    await client.send("LSM CHECKPOINT");
-    for (let i = 0; engine.evictAll() === 0; i++) {
-      assert.ok(i < 1000, "the checkpoint does not end");
-      await test.elapse(1);
-    }
-    assert.equal(await client.send("GET key:0"), BULK);
-    await client.send("CONFIG RESETSTAT");
-    const cold = new ColdServer(test, files);
-    files.isCached = () => false;
-    files.backgroundReads = 0;
-    files.readGate = cold.#gate.promise;
-    files.hook = (operation) => {
-      if (operation === "read") cold.reads++;
-    };
-    return cold;
-  }
-
-  /** Sends commands that must wait for the disk while another client is served. */
-  async expectToWait(commands: string[], replies: string): Promise<void> {
-    const client = this.test.connect();
-    let received = await client.send(...commands);
-    assert.notEqual(received, replies);
-    assert.equal(await this.test.connect().send("STRLEN key:0"), ":5000\r\n");
-    assert.equal(this.blockingReads, 0);
-    this.#gate.resolve();
-    for (let i = 0; received.length < replies.length; i++) {
-      assert.ok(i < 1000, "no reply");
-      received += await client.receive();
-    }
-    assert.equal(received, replies);
-  }
-
-  /** Reads on the executing thread. */
-  get blockingReads(): number {
-    return this.reads - this.files.backgroundReads;
-  }
-
-  get waits(): number {
-    return this.test.server.get(Storage).engine!.prefetch.waits;
-  }
-}
+import { BULK, ColdServer, KEYS } from "./_cold_server.ts";
 
 Deno.test("a command that misses the page cache waits alone, and is counted once", async () => {
   const cold = await ColdServer.start();
@@ -321,6 +247,50 @@ Deno.test("a transaction waits for its keys and pages before it begins", async (
   assert.equal(cold.blockingReads, 0);
 });
 
+Deno.test("a command with more keys than the store keeps results for waits for all of them", async () => {
+  const names = Array.from({ length: 1500 }, (_, i) => `many:${i}`);
+  const value = "v".repeat(300);
+  const cold = await ColdServer.start(
+    {},
+    true,
+    `MSET ${names.map((name) => `${name} ${value}`).join(" ")}`,
+  );
+  const cached = new Set();
+  cold.files.onBackgroundRead = (offset) => cached.add(offset);
+  cold.files.isCached = (_, offset) => cached.has(offset);
+  await cold.expectToWait([`EXISTS ${names.join(" ")}`], ":1500\r\n");
+  assert.equal(cold.blockingReads, 0);
+});
+
+Deno.test("reads consolidate the deltas of a sorted set, and change nothing else", async () => {
+  const name = (i) => `${i}`.padEnd(100, "m");
+  const members = Array.from({ length: 1200 }, (_, i) => `${i} ${name(i)}`);
+  const cold = await ColdServer.start(
+    {},
+    true,
+    `ZADD big ${members.join(" ")}`,
+  );
+  const moves = [600, 601, 602, 603].map((i) => `ZADD big ${i}.5 ${name(i)}`);
+  assert.equal(await cold.send(moves, 16), ":0\r\n".repeat(4));
+  const expected = `*2\r\n$100\r\n${name(601)}\r\n$5\r\n601.5\r\n`;
+  const fetchesOfRange = async () => {
+    await cold.evict();
+    const { pages } = cold.engine.keys;
+    const { fetches } = pages;
+    const dirty = cold.test.server.core.x.dirtyCount();
+    cold.test.server.core.x.laneExpectMisses(true);
+    assert.equal(
+      await cold.send(["ZRANGEBYSCORE big 601 602 WITHSCORES"]),
+      expected,
+    );
+    assert.equal(cold.test.server.core.x.dirtyCount(), dirty);
+    return pages.fetches - fetches;
+  };
+  const withDeltas = await fetchesOfRange();
+  assert.equal(await fetchesOfRange(), withDeltas - 8);
+  assert.equal(await cold.send([`ZRANK big ${name(603)}`]), ":603\r\n");
+});
+
 Deno.test("a key is read once although the block cache keeps nothing", async () => {
   const cold = await ColdServer.start({ "lsm-block-cache-size": "1" });
   await cold.expectToWait(["GET key:1"], BULK);
@@ -365,14 +335,21 @@ Deno.test("a file system that refuses reads from the page cache is read with blo
 Deno.test("the first arguments of a pipeline are taken only from within its bytes", () => {
   const text = "*2\r\n$3\r\nGET\r\n$2\r\nab\r\n*1\r\n$4\r\nPING\r\n" +
     "*3\r\n$3\r\nSET\r\n$1\r\nc\r\n$0\r\n\r\n";
-  const keysOf = (query: string, count = 9): string[] =>
-    firstArguments(new TextEncoder().encode(query), count)
-      .map(({ start, length }) => query.slice(start, start + length));
-  assert.deepEqual(keysOf(text), ["ab", "c"]);
+  const keysOf = (query, count = 9) => {
+    const keys = [];
+    visitFirstArguments(
+      new TextEncoder().encode(query),
+      count,
+      (start, length, isSet) =>
+        keys.push((isSet ? "=" : "") + query.slice(start, start + length)),
+    );
+    return keys;
+  };
+  assert.deepEqual(keysOf(text), ["ab", "=c"]);
   assert.deepEqual(keysOf(text, 2), ["ab"]);
   for (let end = 0; end < text.length; end++) {
     const keys = keysOf(text.slice(0, end));
-    assert.deepEqual(keys, ["ab", "c"].slice(0, keys.length));
+    assert.deepEqual(keys, ["ab", "=c"].slice(0, keys.length));
   }
   for (
     const bad of [

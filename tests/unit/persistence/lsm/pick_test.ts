@@ -43,6 +43,7 @@ function table(
     filterOffset: 0,
     filterStored: 0,
     filterProbes: 0,
+    fingerprintPartitions: 0,
     format: 2,
   };
 }

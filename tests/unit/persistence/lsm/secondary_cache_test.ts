@@ -9,6 +9,7 @@ import {
 import type { LsmStore } from "../../../../src/persistence/lsm/mod.ts";
 import { SecondaryCache } from "../../../../src/persistence/lsm/secondary_cache.ts";
 import { SegmentAllocator } from "../../../../src/persistence/lsm/segments.ts";
+import { Latch } from "../../../../src/persistence/lsm/latch.ts";
 import { MemoryFiles } from "../../../_support/memory_files.ts";
 import { random } from "../../asm/_kernels.ts";
 import {
@@ -209,7 +210,9 @@ for (const detectsMisses of [false, true]) {
     files.hook = (operation) => assert.notEqual(operation, "read");
     await lookUpAll(store);
     for (const [key, value] of ENTRIES) {
-      assert.equal(store.warm(bytes(key)), undefined);
+      const latch = new Latch();
+      store.warm(bytes(key), latch);
+      assert.equal(latch.count, 0);
       assert.ok(store.visitNow(
         bytes(key),
         (found) => assert.equal(text(found), value),
