@@ -142,3 +142,15 @@ export const STORES: readonly Store[] = [
   },
   ...storeOfEnvironment(),
 ];
+
+/** The LSM stores whose files stay out of the page cache: with direct reads, and with reads on threads. */
+export const COLD_STORES: readonly Store[] = ["yes", "no"].flatMap((reactor) =>
+  STORES.filter(({ options }) =>
+    options.includes("lsm") && options.includes("--maxmemory")
+  )
+    .map((store) => ({
+      ...store,
+      name: `${store.name}, from the device, reactor ${reactor}`,
+      options: [...store.options, "--reactor", reactor],
+    }))
+);

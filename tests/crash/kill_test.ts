@@ -8,11 +8,13 @@
 
 import { strict as assert } from "node:assert";
 import { scaled, SeededRandom, sleep, testSeed } from "../_support/mod.ts";
-import { type Store, STORES } from "./_stores.ts";
+import { keepCold } from "../_support/page_cache.ts";
+import { COLD_STORES, type Store, STORES } from "./_stores.ts";
 import { Victim } from "./_victim.ts";
 import { disturb, untilWritten, verify, Writer } from "./_writers.ts";
 
 const ROUNDS = scaled(2, "AIKV_CRASH_ROUNDS");
+const ALL = [...STORES, ...Deno.build.os === "linux" ? COLD_STORES : []];
 const CLIENTS = 4;
 const LIFE_MS_MIN = 30;
 const LIFE_MS_MAX = 700;
@@ -33,7 +35,7 @@ async function round(
   const killedMs = performance.now();
   await victim.kill();
   await Promise.all(running);
-  if ((STORES.indexOf(store) + number) % 6 === 1) {
+  if ((ALL.indexOf(store) + number) % 6 === 1) {
     await victim.interruptStart(random.integer(0, LOADING_MS_MAX));
   }
   await victim.start();
@@ -43,10 +45,10 @@ async function round(
   }
 }
 
-for (const store of STORES) {
+for (const store of ALL) {
   Deno.test(`no write that must be there is lost when the server is killed (${store.name})`, async () => {
     const seed = testSeed();
-    const random = new SeededRandom(seed + STORES.indexOf(store));
+    const random = new SeededRandom(seed + ALL.indexOf(store));
     const directory = await Deno.makeTempDir({ prefix: "aikv-crash-" });
     const victim = new Victim(directory, store.options);
     const writers = Array.from(
@@ -54,6 +56,9 @@ for (const store of STORES) {
       (_, index) => new Writer(`w${index}`, store.ledger),
     );
     try {
+      await using _ = COLD_STORES.includes(store)
+        ? keepCold(directory)
+        : undefined;
       await victim.start();
       for (let number = 1; number <= ROUNDS; number++) {
         await round(victim, store, random, writers, number).catch((error) => {

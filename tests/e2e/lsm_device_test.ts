@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { SeededRandom, sleep, startServer, testSeed } from "../_support/mod.ts";
+import { dropTables } from "../_support/page_cache.ts";
 
 const KEYS = 6000;
 const ELEMENTS = 3000;
@@ -36,13 +37,7 @@ async function evict(client) {
   await client.call("LSM", "EVICT");
 }
 
-/** Takes its files out of the page cache, until it scrubs them again within seconds. */
-async function chill(server) {
-  for (const path of tablesOf(server)) {
-    const args = [`if=${path}`, "iflag=nocache", "count=0"];
-    await new Deno.Command("dd", { args }).output();
-  }
-}
+const chill = ({ directory }) => dropTables(directory);
 
 async function fill(client) {
   await client.pipeline(range(KEYS).map((i) => ["SET", `k${i}`, valueOf(i)]));
