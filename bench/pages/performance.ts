@@ -104,8 +104,8 @@ const BLOCKS: readonly Block[] = [
   {
     suite: "lsm-device",
     workloads: [
-      ...["get", "get-set", "set", "hget", "hset"],
-      ...["zrangebyscore", "zadd", "zadd-warm"],
+      ...["get", "get-set", "set", "hget", "hset", "sismember"],
+      ...["zrangebyscore", "zadd", "zadd-warm", "lpush-rpop"],
       ...["zrank", "zrangebyscore-aged", "zadd-aged"],
     ],
     atBothDepths: ["get", "set"],

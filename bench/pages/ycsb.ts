@@ -22,6 +22,7 @@ export const YCSB_PAGE: Page = {
   blocks: {
     memory: comparison("memory"),
     lsm: comparison("lsm"),
+    device: { suite: "ycsb", workloads: ["device"] },
     cluster: comparison("cluster"),
     operations: {
       suite: "ycsb",

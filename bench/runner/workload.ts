@@ -45,6 +45,8 @@ export interface Workload
   /** Consecutive workloads with the same lineup and the same data share their servers. */
   readonly lineup?: Lineup;
   readonly data: Data;
+  /** The start of `data`. Servers that have it from the last workload load only the rest. */
+  readonly continues?: Data;
   readonly profile?: Profile;
   /** For code that runs once per batch, which V8 optimizes later than the rest. */
   readonly warmUpSeconds?: number;
@@ -68,13 +70,16 @@ class Stage {
     run.stack.defer(() => this.#stack.disposeAsync());
   }
 
-  /** Returns the sides, and whether they have the workload's data already. */
-  async enter(workload: Workload): Promise<[Deployment[], boolean]> {
+  /** Returns the sides, and the part of the workload's data that they lack. */
+  async enter(workload: Workload): Promise<[Deployment[], Data]> {
     const { lineup = AT_PEAK, data } = workload;
     const last = this.#workload;
     this.#workload = undefined;
-    if (last?.data === data && last.lineup === workload.lineup) {
-      return [this.#deployments, true];
+    if (last !== undefined && last.lineup === workload.lineup) {
+      if (last.data === data) return [this.#deployments, []];
+      if (last.data === workload.continues) {
+        return [this.#deployments, data.slice(last.data.length)];
+      }
     }
     const isAttached = this.run.options.port !== undefined;
     if (isAttached && lineup !== AT_PEAK) {
@@ -86,7 +91,7 @@ class Stage {
       this.#deployments = await lineup(this.run, this.#stack);
     }
     if (isAttached) await this.#deployments[0].servers[0].call("FLUSHALL");
-    return [this.#deployments, false];
+    return [this.#deployments, data];
   }
 
   /** Notes that the workload has left the servers in order. */
@@ -205,7 +210,7 @@ async function* measure(
   workload: Workload,
 ): AsyncIterable<Measured> {
   const { options } = stage.run;
-  const [sides, hasData] = await stage.enter(workload);
+  const [sides, lacking] = await stage.enter(workload);
   await using stack = new AsyncDisposableStack();
   const handshakes = new Map<Deployment, Command[]>();
   for (const side of sides) {
@@ -217,7 +222,7 @@ async function* measure(
         side === sides.find(({ servers }) => servers[0] === server);
       // The rest of the profile would only make loading slower.
       await applyProfile(server, memoryLimitOf(profile), stack);
-      if (!hasData && isFirst) loadData(endpointOf(side).port, workload.data);
+      if (isFirst) loadData(endpointOf(side).port, lacking);
       const handshake = await applyProfile(server, profile, stack);
       if (!side.hasNoUsers) handshakes.set(side, handshake);
       await Promise.all(side.servers.map(untilSettled));

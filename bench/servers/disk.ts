@@ -14,6 +14,9 @@ import type { Program } from "./programs.ts";
 import { MIB, type Server } from "./server.ts";
 
 const SAVE_SECONDS_MAX = 3600;
+/** Kvrocks fills two write buffers for each of the three column families that YCSB uses. */
+const KVROCKS_BUFFERS_PER_FAMILY = 2;
+const KVROCKS_FAMILIES = 3;
 
 /** Starts AiKv with the LSM engine. */
 export function startLsm(
@@ -36,6 +39,19 @@ export function startKvrocks(
   return ServerProcess.start(program, [
     ...["--rocksdb.block_cache_size", String(Math.ceil(memoryMib / 2))],
     ...options,
+  ]);
+}
+
+/** The same, with write buffers that keep to the other half. */
+export function startKvrocksWithin(
+  program: Program,
+  memoryMib: number,
+): Promise<ServerProcess> {
+  const bufferMib = memoryMib / 2 /
+    (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
+  return startKvrocks(program, memoryMib, [
+    ...["--rocksdb.write_buffer_size", String(Math.ceil(bufferMib))],
+    ...["--rocksdb.max_write_buffer_number", `${KVROCKS_BUFFERS_PER_FAMILY}`],
   ]);
 }
 
@@ -86,10 +102,13 @@ export function dataBytesOf(directory: string): number {
     .reduce((bytes, stat) => bytes + (stat?.isFile() ? stat.size : 0), 0);
 }
 
-/** The bytes that a process has read from devices. */
-export function deviceBytesOf(pid: number): number {
+/** The bytes that a process has read from devices, or has written for them. */
+export function deviceBytesOf(
+  pid: number,
+  way: "read" | "write" = "read",
+): number {
   const text = Deno.readTextFileSync(`/proc/${pid}/io`);
-  return Number(/^read_bytes: (\d+)/m.exec(text)![1]);
+  return Number(new RegExp(`^${way}_bytes: (\\d+)`, "m").exec(text)![1]);
 }
 
 /** Waits until a field of `INFO`, such as `rdb_bgsave_in_progress`, is 0. */

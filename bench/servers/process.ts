@@ -83,14 +83,18 @@ export class ServerProcess extends Server {
    * @throws {Error} with the end of its log, if it exits or does not answer
    */
   static async launch(
-    { title, path }: Pick<Program, "title" | "path">,
+    { title, path, launcher = [] }: Pick<
+      Program,
+      "title" | "path" | "launcher"
+    >,
     argsFor: (port: number, directory: string) => string[],
     probe: Probe = ANSWERS_INFO,
   ): Promise<ServerProcess> {
     const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
     const port = findFreePort();
-    const command = new Deno.Command(path, {
-      args: argsFor(port, directory),
+    const [first, ...args] = [...launcher, path, ...argsFor(port, directory)];
+    const command = new Deno.Command(first, {
+      args,
       stdin: "null",
       stdout: "null",
       stderr: "inherit",

@@ -19,6 +19,8 @@ export interface Program {
   readonly commit?: string;
   /** Arguments that every server of this program gets. */
   readonly args?: readonly string[];
+  /** A command line that its servers are started through. It must end in `exec`. */
+  readonly launcher?: readonly string[];
 }
 
 /** Identifies a server by its `--version`; undefined if there is no such program. */

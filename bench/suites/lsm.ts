@@ -294,6 +294,7 @@ function agedWorkloads(collections: readonly Workload[]): Workload[] {
     name: `${workload.name}-aged`,
     label: `${workload.label}, aged`,
     data,
+    continues: workload.data,
   }));
 }
 
@@ -303,14 +304,21 @@ const ON_DEVICE: Suite = workloadSuite(
   ["kvrocks"],
   (run) => {
     const lineup = besideKvrocks(MAXMEMORY_MIB_MIN, onDevice);
-    const collections = collectionWorkloads(run.scaled(320), lineup, "")
+    const collections: Workload[] = collectionWorkloads(
+      run.scaled(320),
+      lineup,
+      "",
+    )
       .map((workload) => ({ ...workload, pipelines: [1] }));
     return [
       ...stringWorkloads(run, onDevice).filter(({ name }) =>
         name !== "get-zipf"
       ),
-      ...collections,
-      ...agedWorkloads(collections),
+      ...collections.toSpliced(
+        collections.findIndex(({ name }) => name === "zadd") + 1,
+        0,
+        ...agedWorkloads(collections),
+      ),
       ...jsonWorkloads(run.scaled(320), lineup),
     ].flatMap(withPartlyWarm).map((workload) => ({
       ...workload,

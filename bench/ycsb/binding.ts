@@ -14,13 +14,22 @@ import {
   ScannedKeys,
 } from "./replies.ts";
 import { INDEX_KEY, RequestBuffer } from "./requests.ts";
-import { Chooser, type Operation, type Workload } from "./workloads.ts";
+import {
+  Chooser,
+  FIELD_BYTES,
+  type Operation,
+  RECORD_BYTES,
+  type Workload,
+} from "./workloads.ts";
 
 /** The state that all clients of one database share. */
 export class Table {
   readonly chooser: Chooser;
   /** The highest score that the index has acknowledged. */
   lastScore = -Infinity;
+  /** The bytes of all values that have been sent, and of those that the records have. */
+  writtenBytes = 0;
+  valueBytes = 0;
 
   /** Several nodes must be those of a cluster that `formCluster` has formed. */
   constructor(recordCount: number, readonly nodeCount: number = 1) {
@@ -77,8 +86,11 @@ class Binding implements Dialog {
       this.#scanLength = chooser.scanLength();
       this.#lastScore = lastScore;
       this.#route(INDEX_KEY).scanIndex(key, this.#scanLength);
-    } else if (operation === "insert") this.#route(key).insert(key);
-    else if (operation === "update") this.#update();
+    } else if (operation === "insert") {
+      this.#table.writtenBytes += RECORD_BYTES;
+      this.#table.valueBytes += RECORD_BYTES;
+      this.#route(key).insert(key);
+    } else if (operation === "update") this.#update();
     else this.#route(key).read(key);
   }
 
@@ -116,6 +128,7 @@ class Binding implements Dialog {
   }
 
   #update(): void {
+    this.#table.writtenBytes += FIELD_BYTES;
     this.#route(this.#key).update(this.#key, this.#table.chooser.field());
   }
 

@@ -9,6 +9,7 @@ import { ROUNDS } from "../runner/suite.ts";
 const PARTS = [
   "memory",
   "lsm",
+  "device",
   "cluster",
   "migration",
   "failover",
@@ -30,6 +31,12 @@ const NUMBERS = {
   ],
   "seconds": [3, 0.01, 3600, "length of a round"],
   "maxmemory-mib": [256, 64, 1e6, "AiKv's maxmemory in lsm"],
+  "memory-mib": [
+    512,
+    384,
+    1e6,
+    "each server's memory in device, with page cache",
+  ],
   "migration-keys": [1_000_000, 1000, 1e9, "keys in the 1,000 slots that move"],
   "lag-seconds": [6, 0.01, 3600, "length of each measurement of lag"],
   "capacity-keys": [
@@ -51,6 +58,7 @@ export const USAGE = `deno task ycsb [options]
   --reference PATH    Redis ($AIKV_TEST_REDIS_8, or redis-server)
   --valkey PATH       Valkey ($AIKV_TEST_VALKEY, or valkey-server)
   --kvrocks PATH      Kvrocks (kvrocks)
+  --cgroup DIR        where device makes its control groups (its own group)
 ${
   Object.entries(NUMBERS).map(([name, [otherwise, , , meaning]]) =>
     `  ${`--${name} N`.padEnd(20)}${meaning} (${otherwise})`
@@ -67,6 +75,7 @@ export interface Options {
   readonly paths: Readonly<
     Record<"server" | "reference" | "valkey" | "kvrocks", string>
   >;
+  readonly cgroup: string | undefined;
   readonly numbers: Readonly<Record<NumberName, number>>;
   /** The sizes that were given, which the captions of the report repeat. */
   readonly deviations: readonly string[];
@@ -100,7 +109,15 @@ function partsOf(list: string | undefined): readonly PartName[] {
 /** @throws {Error} for an unknown option or a value out of range */
 export function parseOptions(args: readonly string[]): Options {
   const numberNames = Object.keys(NUMBERS) as NumberName[];
-  const textNames = ["only", "out", "server", "reference", "valkey", "kvrocks"];
+  const textNames = [
+    "only",
+    "out",
+    "server",
+    "reference",
+    "valkey",
+    "kvrocks",
+    "cgroup",
+  ];
   const { values: { help, report, ...rest } } = parseArgs({
     args: [...args],
     options: {
@@ -129,6 +146,7 @@ export function parseOptions(args: readonly string[]): Options {
       valkey: texts.valkey ?? latestBinary("valkey"),
       kvrocks: texts.kvrocks ?? "kvrocks",
     },
+    cgroup: texts.cgroup,
     numbers: Object.fromEntries(
       numberNames.map((name) => [name, numberOf(name, texts[name])]),
     ) as Options["numbers"],

@@ -7,17 +7,16 @@ import { alternate, scenario } from "../runner/rounds.ts";
 import { sum } from "../runner/statistics.ts";
 import type { Case, Run } from "../runner/suite.ts";
 import { withTuned } from "../runner/tuning.ts";
-import { Trial } from "../runner/trial.ts";
 import {
-  inOneGo,
-  measureRow,
-  TURN_SECONDS,
-  type Workload,
-} from "../runner/workload.ts";
-import { fillPageCache, startKvrocks, startLsm } from "../servers/disk.ts";
+  fillPageCache,
+  startKvrocksWithin,
+  startLsm,
+} from "../servers/disk.ts";
+import { ownMemoryGroup } from "../servers/memory_group.ts";
 import { requireProgram } from "../servers/programs.ts";
 import { formCluster } from "../servers/topologies.ts";
 import { Table } from "./binding.ts";
+import { measureOnDevice } from "./device.ts";
 import {
   measureCapacity,
   measureFailover,
@@ -25,35 +24,16 @@ import {
   measureMigration,
 } from "./operations.ts";
 import type { Options, PartName } from "./options.ts";
-import {
-  LOADING,
-  type Workload as CoreWorkload,
-  WORKLOADS,
-} from "./workloads.ts";
+import { measureLoad, measureWorkloads } from "./sequence.ts";
 
 const NODE_COUNT = 3;
-const PIPELINE = 16;
 /** About how much the LSM engine exceeds a small `maxmemory`. Kvrocks gets as much more. */
 const RUNTIME_MIB = 128;
-/** Kvrocks fills two write buffers for each of the three column families that YCSB uses. */
-const KVROCKS_BUFFERS_PER_FAMILY = 2;
-const KVROCKS_FAMILIES = 3;
-
-/** The workloads that insert come last, in the order that YCSB recommends. */
-const SEQUENCE: readonly (readonly [string, CoreWorkload, pipeline: number])[] =
-  [
-    ["A", WORKLOADS.A, 1],
-    ["A, pipelined", WORKLOADS.A, PIPELINE],
-    ["B", WORKLOADS.B, 1],
-    ["C", WORKLOADS.C, 1],
-    ["F", WORKLOADS.F, 1],
-    ["D", WORKLOADS.D, 1],
-    ["E", WORKLOADS.E, 1],
-  ];
 
 const PEERS: Partial<Record<PartName, (keyof Options["paths"])[]>> = {
   memory: ["reference", "valkey"],
   lsm: ["kvrocks"],
+  device: ["kvrocks"],
   cluster: ["reference"],
 };
 
@@ -62,21 +42,12 @@ const IN_MEMORY: Lineup = ({ programs }, stack) =>
 
 function onDisk(maxmemoryMib: number): Lineup {
   return async ({ programs }, stack) => {
-    const kvrocksMib = maxmemoryMib + RUNTIME_MIB;
-    const bufferMib = kvrocksMib / 2 /
-      (KVROCKS_BUFFERS_PER_FAMILY * KVROCKS_FAMILIES);
-    const buffers = [
-      "--rocksdb.write_buffer_size",
-      String(Math.ceil(bufferMib)),
-      "--rocksdb.max_write_buffer_number",
-      String(KVROCKS_BUFFERS_PER_FAMILY),
-    ];
     const sides: Deployment[] = [];
     for (const program of withTuned(programs)) {
       const server = stack.use(
         program.kind === "aikv"
           ? await startLsm(program, maxmemoryMib, ["--appendfsync", "no"])
-          : await startKvrocks(program, kvrocksMib, buffers),
+          : await startKvrocksWithin(program, maxmemoryMib + RUNTIME_MIB),
       );
       sides.push({
         title: program.title,
@@ -122,29 +93,11 @@ async function* compare(
   { records, clients: connections }: Options["numbers"],
 ): AsyncIterable<Measured> {
   const sides = await lineup(run, run.stack);
-  const tables = sides.map(({ servers }) => new Table(records, servers.length));
-  const running = (mix: CoreWorkload): Deployment[] =>
-    sides.map((side, at) => ({
-      ...side,
-      adapt: () => tables[at].trafficOf(mix),
-    }));
-  const named = (label: string): Workload => ({
-    name: label,
-    label,
-    pipelines: [],
-    data: [],
-    operations: [],
-    turnSeconds: lineup === IN_MEMORY ? TURN_SECONDS : undefined,
-  });
-  const loader = (side: Deployment): Trial =>
-    new Trial(side, named("Load"), { connections, pipeline: PIPELINE }, false);
-  const loaded = await alternate(running(LOADING), 1, async (side) => (
-    { Load: await inOneGo(side, loader, { operations: records }) }
+  const all = sides.map((side) => (
+    { side, records, table: new Table(records, side.servers.length) }
   ));
-  for (const [label, mix, pipeline] of SEQUENCE) {
-    const clients = { connections, pipeline };
-    yield await measureRow(run, running(mix), named(label), () => clients);
-  }
+  const loaded = await measureLoad(all, connections);
+  yield* measureWorkloads(run, all, connections, lineup === IN_MEMORY);
   yield* loaded.map((row) => ({ ...row, isUntimed: true }));
   yield* await alternate(sides, 1, ({ servers }) => ({
     "Peak of all workloads": {
@@ -153,7 +106,7 @@ async function* compare(
   }));
 }
 
-function caseOf(name: PartName, run: Run, { numbers }: Options): Case {
+function caseOf(name: PartName, run: Run, { numbers, cgroup }: Options): Case {
   const comparison = (lineup: Lineup): Case => ({
     name,
     measure: () => compare(run, lineup, numbers),
@@ -165,6 +118,17 @@ function caseOf(name: PartName, run: Run, { numbers }: Options): Case {
       return comparison(IN_MEMORY);
     case "lsm":
       return comparison(onDisk(numbers["maxmemory-mib"]));
+    case "device":
+      return {
+        name,
+        measure: () =>
+          measureOnDevice(
+            run,
+            numbers["memory-mib"],
+            numbers.clients,
+            cgroup ?? ownMemoryGroup(),
+          ),
+      };
     case "cluster":
       return comparison(CLUSTERS);
     case "migration":

@@ -8,6 +8,7 @@ import { FnvHash } from "./fnv.ts";
 
 export const FIELD_COUNT = 10;
 export const FIELD_BYTES = 100;
+export const RECORD_BYTES = FIELD_COUNT * FIELD_BYTES;
 export const SCAN_LENGTH_MAX = 100;
 export const ZIPFIAN_CONSTANT = 0.99;
 
