@@ -3,11 +3,13 @@
  * It only reads their leaves, one in each step, and reading consolidates them.
  */
 import { takeConsolidationDue } from "../paged/blind";
-import { CURSOR_BYTES, cursorLeaf, pathIndex, treeSelect } from "../paged/cursor";
+import { CURSOR_BYTES, cursorLeaf, pathFrame, pathIndex, treePage, treeSelect } from "../paged/cursor";
 import { consolidateReadsOf, hasManyDeltas } from "../paged/chain";
-import { hasRoomForChanges } from "../paged/evict";
-import { HEAD_CONSOLIDATED, HEAD_DELTAS, pagedTree, treeLength } from "../paged/layout";
-import { pageCount } from "../paged/page";
+import { hasRoomForChanges, operationBegin } from "../paged/evict";
+import { frameBlock } from "../paged/frame";
+import { HEAD_CONSOLIDATED, HEAD_DELTAS, pagedTree, treeHeight, treeLength } from "../paged/layout";
+import { childCount, childPage, pageCount } from "../paged/page";
+import { pagesAwait } from "../paged/pool";
 import { dictCount } from "../structures/dict/dict";
 import { emittedAt, emittedCount, emittedReset } from "../structures/dict/dict_scan";
 import { databaseDict, databasesCount } from "./database";
@@ -54,12 +56,26 @@ export function consolidationStep(): bool {
   treeSelect(cursor, tree, rank);
   consolidateReadsOf(0);
   store<u32>(value, rank + pageCount(cursorLeaf(cursor)) - pathIndex(cursor, 0), HEAD_CONSOLIDATED);
+  if (treeHeight(tree) > 1 && pathIndex(cursor, 1) == 0) readSiblings(tree);
   return true;
+}
+
+/** Begins to read the other leaves below the cursor's parent, so that the pass waits once for all. */
+function readSiblings(tree: u32): void {
+  pagesAwait(true);
+  for (let i: u32 = 1;; i++) {
+    operationBegin();
+    const parent = frameBlock(pathFrame(cursor, 1));
+    if (i == pageCount(parent)) break;
+    treePage(tree, childPage(parent, i), 0, childCount(parent, i), true);
+  }
+  pagesAwait(false);
 }
 
 /** Must follow a throw at once. Unless the value is given up, the next step tries again. */
 export function consolidationAbort(givesUp: bool): void {
   consolidateReadsOf(0);
+  pagesAwait(false);
   if (!givesUp) return;
   store<u32>(value, 0, HEAD_DELTAS);
   store<u32>(value, 0, HEAD_CONSOLIDATED);

@@ -33,6 +33,7 @@ export class Consolidator {
 
   readonly #turn = (): void => {
     const { afterWaitingEvents, core, state } = this.#server;
+    const { deferred } = this.#keys;
     const mayRun = this.#isIdle() && !state.isLoading;
     core.isAbandonable = (): boolean => this.#waits < WAITS_MAX;
     try {
@@ -40,6 +41,7 @@ export class Consolidator {
         this.#isRunning = mayRun && core.x.consolidationStep() !== 0;
         this.#waits = 0;
         if (!this.#isRunning) return;
+        if (deferred.hasReads) break;
       }
     } catch (error) {
       if (!core.fetchErrors!.has(error)) throw error;
@@ -48,7 +50,6 @@ export class Consolidator {
     } finally {
       core.isAbandonable = undefined;
     }
-    const { deferred } = this.#keys;
     if (deferred.hasReads) deferred.take().then(this.#continue);
     else afterWaitingEvents(this.#continue);
   };
