@@ -165,7 +165,8 @@ export function simulateOnDevice<T>(
   seed = testSeed(),
 ): Promise<T> {
   return simulate((world) => {
-    world.reads ??= seed % 2 === 0 ? "direct" : "threads";
+    // All tests of a run share the seed, and are to cover both ways between them.
+    world.reads ??= (seed + `${test}`.length) % 2 === 0 ? "direct" : "threads";
     return test(world);
   }, seed);
 }
