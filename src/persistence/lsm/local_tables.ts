@@ -38,10 +38,9 @@ import type {
 } from "./table_worker.ts";
 import { KeyWalk, versionOf, type WalkParts } from "./table_walk.ts";
 import { findUntouched, spansAround } from "./untouched.ts";
+import { MERGED_TABLES_MAX } from "./options.ts";
 import { makeTable } from "./versions.ts";
 
-/** Tables that work on them keeps open: those of level 0, and one of each level below. */
-const OPEN_FILES_MAX = 64;
 /** Blocks that work on tables keeps. It reads them once, so they fit the CPU's cache. */
 const CACHE_BYTES = 256 * 1024;
 /** Lookups need the filters of all of level 0 at once. */
@@ -78,7 +77,7 @@ export class LocalTables implements TableWorker {
     this.#place = { files, directory, core, describe };
     this.#core = core;
     this.#pause = pause;
-    this.#blocks = new BlockFiles(files, directory, core, OPEN_FILES_MAX);
+    this.#blocks = new BlockFiles(files, directory, core, MERGED_TABLES_MAX);
     core.x.cacheSetLimit(CACHE_BYTES);
     core.x.cacheSetDataLimit(CACHE_BYTES);
   }

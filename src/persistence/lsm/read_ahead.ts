@@ -7,11 +7,10 @@ import {
   HUGE_BYTES,
 } from "./block_files.ts";
 import { HEAT_PARTITION } from "./codes.ts";
+import { MERGED_TABLES_MAX } from "./options.ts";
 
 /** Bytes read at once, at most, by whoever goes through a table from front to back. */
 const AHEAD_BYTES_MAX = 256 * 1024;
-/** Tables that are read at the same time, of a few levels and level 0. */
-const AHEAD_TABLES_MAX = 64;
 /** The first step ahead, once a second block is read behind a first. */
 const AHEAD_BYTES_MIN = 32 * 1024;
 
@@ -101,7 +100,7 @@ export class ReadAhead {
     checkLength(number, offset, stored, count);
     // The last one used stands at the end; a table that was left stands first.
     this.#ahead.set(number, { offset, bytes: bytes.subarray(0, count) });
-    if (this.#ahead.size > AHEAD_TABLES_MAX) {
+    if (this.#ahead.size > MERGED_TABLES_MAX) {
       this.#ahead.delete(this.#ahead.keys().next().value!);
     }
     return this.#source.admit(number, offset, bytes.subarray(0, stored), heat);

@@ -133,8 +133,7 @@ export class DirectReads {
     const context = new BigUint64Array(1);
     if (this.#libc.ioSetup(IO_SETUP, SLOTS, context) !== 0) return 0n;
     this.#signal = this.#libc.eventfd(0, O_CLOEXEC | O_NONBLOCK);
-    const isHeard = this.#signal >= 0 &&
-      loop.listen(this.#signal, this.#reap);
+    const isHeard = this.#signal >= 0 && loop.listen(this.#signal, this.#reap);
     return isHeard ? context[0] : 0n;
   }
 

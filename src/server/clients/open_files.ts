@@ -17,7 +17,7 @@ const FILES = 16;
 const LEAVING = 16;
 /** The LSM store: its lock and manifest, tables being written and copied. */
 const STORE_FILES = 16;
-/** Tables that the thread for tables reads (src/persistence/lsm/local_tables.ts). */
+/** Tables that the thread for tables reads (`MERGED_TABLES_MAX` in src/persistence/lsm/options.ts). */
 const WORKER_TABLES = 64;
 /** Tables that look-ups keep open: a share of all descriptors. */
 const TABLES_SHARE = 1 / 16;
