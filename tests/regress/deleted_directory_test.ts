@@ -56,6 +56,25 @@ for (
   });
 }
 
+for (const engine of ["memory", "lsm"]) {
+  Deno.test(`a rewrite does not create the directory again: ${engine}`, async () => {
+    const dir = `${await temporaryDirectory()}/deleted`;
+    await Deno.mkdir(dir);
+    const options =
+      `--appendonly yes --appendfsync always --storage-engine ${engine}`;
+    await using server = await startServer({
+      options: [...options.split(" "), "--save", "", "--dir", dir],
+    });
+    using client = await server.connect();
+    await client.call("SET", "old", "v");
+    await Deno.remove(dir, { recursive: true });
+    await client.call("BGREWRITEAOF").catch(String);
+    await assert.rejects(client.call("SET", "k", "v"), /MISCONF.* deleted/);
+    await assert.rejects(Deno.stat(dir), Deno.errors.NotFound);
+    assert.equal(await client.call("GET", "old"), "v");
+  });
+}
+
 Deno.test("the only copy survives SHUTDOWN, and is written to a directory that is created again", async () => {
   const dir = `${await temporaryDirectory()}/deleted`;
   await Deno.mkdir(dir);

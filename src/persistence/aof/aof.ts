@@ -428,6 +428,11 @@ export class Aof {
   #beginRewrite(): boolean {
     const { log, clock, watermark } = this.#parts;
     assert(watermark.state !== "unloaded", "a rewrite before loading");
+    // The next file would take writes, but a restart could not load what precedes them.
+    if (this.#target === "listed" && this.directory.lacksFiles) {
+      this.writer.noteUnlinked();
+      return false;
+    }
     try {
       if (this.isOn) this.directory.make(true);
       else this.directory.claim();

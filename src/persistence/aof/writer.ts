@@ -200,6 +200,8 @@ export class AofWriter implements Sink, Medium {
 
   #commitNow(file: IncrFile): void {
     this.flush(true);
+    // A sync that was no commit has not looked for the file's name.
+    if (file.isSynced && this.#linkedOffset !== this.#offset) this.#checkLink();
     if (this.#mayNotSync() || file.isSynced) return this.#confirm();
     const startMs = this.#parts.clock.monotonicMs();
     this.#lastSyncMs = this.#parts.clock.nowMs();
@@ -512,7 +514,11 @@ export class AofWriter implements Sink, Medium {
   #checkLink(): void {
     this.#linkedOffset = this.#offset;
     this.#linkedMs = this.#parts.clock.monotonicMs();
-    if (!this.#file?.isUnlinked(this.#parts.files)) return;
+    if (this.#file?.isUnlinked(this.#parts.files)) this.noteUnlinked();
+  }
+
+  /** A restart would not find the log. */
+  noteUnlinked(): void {
     this.#confirmer?.abandon();
     this.#confirmer = undefined;
     this.#parts.onUnlinked();
