@@ -4,16 +4,18 @@
  * (docs/internals/decisions/0022-key-space-over-store.md).
  *
  * The filter's hash picks a partition. That is a hash table of u64 with linear probing, in which 0
- * is empty. A key that finds its partition full is left out, and is looked up like any other.
+ * is empty, followed by the secret seed. A key that finds its partition full is left out,
+ * and is looked up like any other.
  */
 import { setHashSeed, siphash } from "../base/siphash";
 import { KEY_HEAD_BYTES, SPACE_OF_TIMES, VALUE_EXPIRES, VALUE_PAGED } from "../keyspace/stored_layout";
 import { RDB_STRING } from "../rdb/layout";
 import { filterLineIndex, PARTITION_BYTES } from "./filter";
 
-const SLOTS: u32 = PARTITION_BYTES >> 3;
+const SEED_OFFSET: u32 = PARTITION_BYTES - 8;
+const SLOTS: u32 = SEED_OFFSET >> 3;
 /** At this load, one key in 200 is left out. */
-const KEYS_PER_PARTITION: u32 = 108;
+const KEYS_PER_PARTITION: u32 = 107;
 /** The fingerprint of a shorter value would be a large part of its size. */
 const VALUE_BYTES_MIN: u32 = 128;
 /** What a writer notes of a key: u64 the filter's hash, u64 the fingerprint. */
@@ -27,8 +29,8 @@ export function hasFingerprint(key: u32, keyLength: u32, value: u32, valueLength
     (<u32>load<u8>(value, 1) & (VALUE_EXPIRES | VALUE_PAGED)) == 0;
 }
 
-export function fingerprintOf(table: u32, key: u32, length: u32): u64 {
-  setHashSeed(table, 0);
+export function fingerprintOf(seed: u64, key: u32, length: u32): u64 {
+  setHashSeed(seed, 0);
   return siphash(key, length) | 1;
 }
 
@@ -48,9 +50,10 @@ function slotOf(partition: u32, fingerprint: u64): u32 {
 }
 
 /** Builds the partitions for so many notes at `target`. */
-export function fingerprintsBuild(target: u32, notes: u32, count: u32): void {
+export function fingerprintsBuild(target: u32, notes: u32, count: u32, seed: u64): void {
   const partitions = fingerprintPartitions(count);
   memory.fill(target, 0, partitions * PARTITION_BYTES);
+  for (let i: u32 = 0; i < partitions; i++) store<u64>(target + i * PARTITION_BYTES, seed, SEED_OFFSET);
   for (let note = notes; count != 0; count--, note += NOTE_BYTES) {
     const partition = target + filterLineIndex(load<u64>(note), partitions) * PARTITION_BYTES;
     const slot = slotOf(partition, load<u64>(note, 8));
@@ -58,7 +61,7 @@ export function fingerprintsBuild(target: u32, notes: u32, count: u32): void {
   }
 }
 
-export function partitionHas(partition: u32, fingerprint: u64): bool {
-  const slot = slotOf(partition, fingerprint);
+export function partitionHas(partition: u32, key: u32, length: u32): bool {
+  const slot = slotOf(partition, fingerprintOf(load<u64>(partition, SEED_OFFSET), key, length));
   return slot != 0 && load<u64>(slot) != 0;
 }

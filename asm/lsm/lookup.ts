@@ -38,7 +38,7 @@ import {
   LINE_BYTES,
   PARTITION_LINES,
 } from "./filter";
-import { fingerprintOf, partitionHas } from "./fingerprints";
+import { partitionHas } from "./fingerprints";
 import { Row, rowAdd, rowNew, rowTake, rowValue } from "./rows";
 import {
   corrupt,
@@ -224,7 +224,7 @@ export function lookupRun(ptr: u32): i32 {
     if (op.stage == STAGE_FINGERPRINTS) {
       const code = tableFindFingerprints(table, filterLineIndex(op.hash, table.fingerprintPartitions));
       if (code != LSM_FOUND) return code;
-      if (partitionHas(foundFingerprints, fingerprintOf(table.number, key, op.keyLength))) return LSM_PRESENT;
+      if (partitionHas(foundFingerprints, key, op.keyLength)) return LSM_PRESENT;
       op.stage = STAGE_INDEX;
     }
     if (op.stage == STAGE_INDEX) {

@@ -127,6 +127,8 @@ class TableWriter {
   /** The summary of the last entry; empty if it has none. */
   summary: u32;
   blocks: u32;
+  /** Of the fingerprints; 0 leaves them out. */
+  seed: u64;
   entries: u64;
   tombstones: u64;
   keyBytes: u64;
@@ -146,6 +148,7 @@ export function tableWriterNew(
   blockBytes: u32,
   compress: bool,
   bitsPerKey: u32,
+  seed: u64,
 ): u32 {
   const ptr = alloc(offsetof<TableWriter>());
   if (ptr == 0) return 0;
@@ -155,6 +158,7 @@ export function tableWriterNew(
   w.blockBytes = blockBytes;
   w.compress = compress;
   w.bitsPerKey = bitsPerKey;
+  w.seed = seed;
   w.data = blockWriterNew(DATA_RESTART_INTERVAL);
   w.index = blockWriterNew(INDEX_RESTART_INTERVAL);
   w.out = bufferNew();
@@ -231,11 +235,11 @@ export function tableWriterAdd(
     if (!bufferReserve(w.hashes, 8)) return LSM_OUT_OF_MEMORY;
     const hash = xxh64(key, keyLength, FILTER_SEED);
     store<u64>(bufferTake(w.hashes, 8), hash);
-    if (!deleted && hasFingerprint(key, keyLength, value, valueLength)) {
+    if (w.seed != 0 && !deleted && hasFingerprint(key, keyLength, value, valueLength)) {
       if (!bufferReserve(w.notes, NOTE_BYTES)) return LSM_OUT_OF_MEMORY;
       const note = bufferTake(w.notes, NOTE_BYTES);
       store<u64>(note, hash);
-      store<u64>(note, fingerprintOf(w.number, key, keyLength), 8);
+      store<u64>(note, fingerprintOf(w.seed, key, keyLength), 8);
     }
   }
   w.entries++;
@@ -385,7 +389,7 @@ function storeFingerprints(w: TableWriter): bool {
   const bytes = fingerprintPartitions(count) * PARTITION_BYTES;
   const partitions = alloc(bytes);
   if (partitions == 0) return false;
-  fingerprintsBuild(partitions, bufferData(w.notes), count);
+  fingerprintsBuild(partitions, bufferData(w.notes), count, w.seed);
   const isStored = storePartitions(w, partitions, bytes);
   free(partitions);
   return isStored;

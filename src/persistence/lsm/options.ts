@@ -35,6 +35,7 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   blockBytes: 8 * 1024 - 32,
   tableBytes: 16 * MIB,
   bitsPerKey: 10,
+  fingerprintSeed: 0n,
   compress: true,
   cacheBytes: 64 * MIB,
   dataCacheBytes: Infinity,
@@ -58,13 +59,8 @@ export function tableOptionsOf(
   options: LsmOptions,
   level: number,
 ): TableOptions {
-  const { blockBytes, tableBytes, bitsPerKey, compress } = options;
-  if (level > 0) return { blockBytes, tableBytes, bitsPerKey, compress };
+  if (level > 0) return options;
   // Each table in level 0 costs every lookup a filter check, so none is split.
-  return {
-    blockBytes,
-    tableBytes: 0xffffffff,
-    bitsPerKey: bitsPerKey + options.level0ExtraBits,
-    compress,
-  };
+  const bitsPerKey = options.bitsPerKey + options.level0ExtraBits;
+  return { ...options, tableBytes: 0xffffffff, bitsPerKey };
 }

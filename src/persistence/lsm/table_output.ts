@@ -59,6 +59,7 @@ export class TableOutput {
         this.#job.options.blockBytes,
         this.#job.options.compress,
         this.#job.options.bitsPerKey,
+        this.#job.options.fingerprintSeed,
       ));
     }
     return this.#writer;

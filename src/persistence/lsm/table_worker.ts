@@ -9,6 +9,8 @@ export interface TableOptions {
   readonly tableBytes: number;
   /** Of the filter; 0 is none. */
   readonly bitsPerKey: number;
+  /** A secret, so that no client can search for names that collide; 0 leaves fingerprints out. */
+  readonly fingerprintSeed: bigint;
   readonly compress: boolean;
 }
 

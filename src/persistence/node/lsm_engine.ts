@@ -113,6 +113,7 @@ function commandBytes(memoryMax: number): number {
 export interface EngineOptions {
   /** For the order of keys, if the store is new: 16 hexadecimal digits. */
   readonly seed: string;
+  readonly fingerprintSeed: bigint;
   /** Tables that look-ups keep open. */
   readonly tablesMax: number;
 }
@@ -194,12 +195,13 @@ export class LsmEngine implements StorageEngine, Engine {
     server: Server,
     storage: StorageState,
     environment: LsmEnvironment,
-    { seed, tablesMax }: EngineOptions,
+    { seed, fingerprintSeed, tablesMax }: EngineOptions,
   ): Promise<LsmEngine> {
     const { appendOnly, options: values } = storage;
     const store = await LsmStore.open(environment, values.lsmDir, {
       ...cacheLimits(values),
       blockBytes: BLOCK_BYTES,
+      fingerprintSeed,
       batchBytes: batchBytes(values.maxmemory),
       openFilesMax: tablesMax,
       ...LEVEL_0,

@@ -25,8 +25,8 @@ export async function openEngine(
   if (config.values.storageEngine !== "lsm") return true;
   ensureMemoryLimit(config, log);
   const module = server.compileModule("wasm/aikv_lsm.wasm");
-  const seed = new Uint8Array(8);
-  random.fill(seed);
+  const seeds = new Uint8Array(16);
+  random.fill(seeds);
   try {
     await LsmEngine.open(server, storage, {
       files,
@@ -42,7 +42,8 @@ export async function openEngine(
           }),
         ),
     }, {
-      seed: seed.toHex(),
+      seed: seeds.subarray(0, 8).toHex(),
+      fingerprintSeed: new DataView(seeds.buffer).getBigUint64(8),
       tablesMax: openTablesMax(platform.openFilesMax()),
     });
     return true;

@@ -361,6 +361,7 @@ export class SimulatedServer implements Clock {
         },
       }, {
         seed: random.nextUint32().toString(16).padStart(16, "0"),
+        fingerprintSeed: 77n,
         tablesMax: 64,
       })
     );

@@ -25,6 +25,6 @@ export async function openEngine(
         return new LocalTables(files, directory, core, () => Promise.resolve());
       },
     },
-    { seed: "0123456789abcdef", tablesMax: 8 },
+    { seed: "0123456789abcdef", fingerprintSeed: 77n, tablesMax: 8 },
   );
 }

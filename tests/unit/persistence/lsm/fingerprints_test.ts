@@ -61,6 +61,17 @@ Deno.test("a script that fails brings the old value back", async () => {
   assert.equal(await countsOf(cold), `keys=${KEYS},expires=0`);
 });
 
+Deno.test("a partition ends with the seed of its fingerprints", async () => {
+  const cold = await ColdServer.start();
+  const { tables } = cold.engine.keys.store;
+  const table = tables.find((each) => each.fingerprintPartitions > 0);
+  const file = cold.files.readFile(
+    `lsm/${String(table.number).padStart(6, "0")}.sst`,
+  );
+  const at = table.filterOffset + table.filterStored + 119 * 8;
+  assert.equal(file.subarray(at, at + 8).toHex(), "4d00000000000000");
+});
+
 Deno.test("corrupt fingerprints are reported, and cost only the read", async () => {
   const cold = await ColdServer.start();
   const { store } = cold.engine.keys;
