@@ -99,6 +99,9 @@ const SMALL_SHIFT: u32 = 4;
 /** An entry gets a summary if its value is larger than this, and its key at most that long. */
 const SUMMARIZED_VALUE_BYTES: u32 = 16 << 10;
 const SUMMARIZED_KEY_BYTES_MAX: u32 = 1024;
+/** After so many data blocks that do not compress, one in each period is tried, and all large ones. */
+const PLAIN_BLOCKS_TRIED: u32 = 16;
+const SAMPLE_PERIOD: u32 = 16;
 
 @unmanaged
 class TableWriter {
@@ -127,6 +130,8 @@ class TableWriter {
   /** The summary of the last entry; empty if it has none. */
   summary: u32;
   blocks: u32;
+  /** The last data blocks, so many in a row, have not been compressed. */
+  plainBlocks: u32;
   /** Of the fingerprints; 0 leaves them out. */
   seed: u64;
   entries: u64;
@@ -287,16 +292,21 @@ function storePart(w: TableWriter, data: u32, bytes: u32, compress: bool): u32 {
   return stored;
 }
 
-function storeBlock(w: TableWriter, block: u32): u32 {
+function storeBlock(w: TableWriter, block: u32, mayCompress: bool = true): u32 {
   if (!blockWriterFinish(block)) return 0;
   const data = changetype<BlockWriter>(block).data;
-  const stored = storePart(w, bufferData(data), bufferLength(data), w.compress);
+  const stored = storePart(w, bufferData(data), bufferLength(data), w.compress && mayCompress);
   blockWriterReset(block);
   return stored;
 }
 
+/** Ends a data block. To compress in vain is half of a merge's work, so after many failures only samples are tried. */
 function endBlock(w: TableWriter): bool {
-  return notePending(w, storeBlock(w, w.data));
+  const bytes = blockWriterBytes(w.data);
+  const isTried = w.plainBlocks < PLAIN_BLOCKS_TRIED || w.plainBlocks % SAMPLE_PERIOD == 0 || bytes > w.blockBytes << 2;
+  const stored = storeBlock(w, w.data, isTried);
+  w.plainBlocks = stored < bytes ? 0 : w.plainBlocks + 1;
+  return notePending(w, stored);
 }
 
 /** Builds the block of a huge value in the output, which saves a copy of it. */
