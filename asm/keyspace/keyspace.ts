@@ -133,7 +133,7 @@ export function find(db: u32, key: u32, length: u32): u32 {
   return findHashed(db, key, length, keyHash(key, length));
 }
 
-/** `find` of a key whose hash is known. */
+/** `find` of a key whose hash is known. With FETCH_* flags, it may also give KEY_PRESENT or KEY_AWAITED. */
 // @ts-ignore: decorator
 @inline
 export function findHashed(
@@ -141,18 +141,19 @@ export function findHashed(
   key: u32,
   length: u32,
   hash: u64,
+  flags: u32 = 0,
 ): u32 {
   lastHash = hash;
   let entry = keysFind(databaseDict(db), key, length, hash);
   if (coldOn) {
     isNew = false;
-    if (entry == 0) entry = findCold(db, key, length, hash, 0);
+    if (entry == 0) entry = findCold(db, key, length, hash, flags);
   } else if (tierOn) {
     if (entry == 0) entry = findInTier(db, key, length, hash);
     else entrySetMarks(entry, MARK_REFERENCED);
     conversionDisturb(entry);
   }
-  if (snapshotOn && entry != 0 && !isReadingOnly) snapshotKeep(db, entry);
+  if (snapshotOn && entry > KEY_AWAITED && !isReadingOnly) snapshotKeep(db, entry);
   return entry;
 }
 
@@ -173,12 +174,7 @@ export const KEY_AWAITED: u32 = 2;
 
 /** `findHashed` above the LSM store, for a caller that can give up. That costs far less than a throw. */
 export function findUnlessAwaited(db: u32, key: u32, length: u32, hash: u64, flags: u32): u32 {
-  lastHash = hash;
-  isNew = false;
-  let entry = keysFind(databaseDict(db), key, length, hash);
-  if (entry == 0) entry = findCold(db, key, length, hash, flags | FETCH_MAY_WAIT);
-  if (snapshotOn && entry > KEY_AWAITED && !isReadingOnly) snapshotKeep(db, entry);
-  return entry;
+  return findHashed(db, key, length, hash, flags | FETCH_MAY_WAIT);
 }
 
 /** A key that is not in memory: fetched, if the store has it. */

@@ -172,28 +172,30 @@ function mayReplace(found: u32): bool {
 
 export function laneSet(): bool {
   if (frameArgc < 3 || !hasMemory()) return false;
-  const key = argPtr(1);
-  const keyLength = argLength(1);
-  const value = argPtr(2);
-  const length = argLength(2);
-  if (length > VALUE_BYTES_MAX || keyLength > VALUE_BYTES_MAX) return false;
+  if (argLength(2) > VALUE_BYTES_MAX || argLength(1) > VALUE_BYTES_MAX) return false;
   const isPlain = frameArgc == 3;
   if (!isPlain && !readSetOptions()) return false;
   if (tierOn && isPlain && setInTier()) return true;
   const found = findToReplace();
   if (!mayReplace(found)) return false;
+  if (isPlain) return replace(found, 2, 0, false);
+  if (setCondition != (found != 0 ? WORD_NX : WORD_XX)) return replace(found, 2, setWhenMs, setKeepsExpiry);
+  replyNull();
+  return true;
+}
+
+/** Puts an argument in the place of what `findToReplace` has found, and replies. A time of 0 is none. */
+// @ts-ignore: decorator
+@inline
+function replace(found: u32, index: u32, whenMs: i64, keepsExpiry: bool): bool {
   const old = found == KEY_PRESENT ? 0 : found;
-  if (!isPlain && setCondition == (found != 0 ? WORD_NX : WORD_XX)) {
-    replyNull();
-    return true;
-  }
-  const entry = isPlain || setWhenMs == 0
-    ? stringPut(laneDb, key, keyLength, value, length, !isPlain && setKeepsExpiry, old)
-    : stringPutExpiring(laneDb, key, keyLength, value, length, setWhenMs, old);
+  const entry = whenMs == 0
+    ? stringPut(laneDb, argPtr(1), argLength(1), argPtr(index), argLength(index), keepsExpiry, old)
+    : stringPutExpiring(laneDb, argPtr(1), argLength(1), argPtr(index), argLength(index), whenMs, old);
   if (entry == 0) return false;
   if (found == KEY_PRESENT) coldReplaced(laneDb, entry);
-  if (isPlain || setWhenMs == 0) propagate();
-  else if (effectsRecording()) recordExpiringSet(2, setWhenMs);
+  if (whenMs == 0) propagate();
+  else if (effectsRecording()) recordExpiringSet(index, whenMs);
   replyOk();
   return true;
 }
@@ -205,13 +207,7 @@ export function laneSetex(unitMs: i64): bool {
   if (whenMs == 0) return false;
   const found = findToReplace();
   if (found > KEY_AWAITED && !entryIsString(found) || !mayReplace(found)) return false;
-  const old = found == KEY_PRESENT ? 0 : found;
-  const entry = stringPutExpiring(laneDb, argPtr(1), argLength(1), argPtr(3), argLength(3), whenMs, old);
-  if (entry == 0) return false;
-  if (found == KEY_PRESENT) coldReplaced(laneDb, entry);
-  if (effectsRecording()) recordExpiringSet(3, whenMs);
-  replyOk();
-  return true;
+  return replace(found, 3, whenMs, false);
 }
 
 export function laneSetnx(): bool {
