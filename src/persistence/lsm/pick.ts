@@ -21,6 +21,8 @@ import type { MeasureJob } from "./table_worker.ts";
 
 /** Level 0 is merged within itself while it overlaps this many times its size. */
 const LEVEL_0_SMALL_RATIO = 3;
+/** The same below `baseBytes`, where the space that it takes meanwhile matters less. */
+const LEVEL_0_TINY_RATIO = 1.25;
 /** A merge within level 0 includes an older table of up to this times the newer ones. */
 const TIER_RATIO = 1.25;
 /** A compaction reclaims space if at least this share of its input is garbage. */
@@ -111,7 +113,7 @@ export function pendingBytesOf(state: State, options: PickOptions): number {
   let arriving = 0;
   let pending = 0;
   if (isLevel0Full) {
-    const task = fullLevel0Task(state, base);
+    const task = fullLevel0Task(state, base, options);
     if (!task.isMove) pending = sumBytes(task.upper) + sumBytes(task.lower);
     if (task.toLevel !== 0) arriving = sumBytes(task.upper);
   }
@@ -153,7 +155,7 @@ export function pickTask(
   for (const { score, level } of candidates) {
     if (score < 1) break;
     const task = level === 0
-      ? fullLevel0Task(state, base)
+      ? fullLevel0Task(state, base, options)
       : levelTask(state, level, pointers, excluded);
     if (task !== null && isPossible(task, excluded)) return task;
   }
@@ -273,10 +275,17 @@ function level0Task(state: State, base: number): Task {
  * Makes room in level 0. Small tables are merged with each other, size-tiered, so
  * that a series of small checkpoints does not rewrite the level below each time.
  */
-function fullLevel0Task(state: State, base: number): Task {
+function fullLevel0Task(
+  state: State,
+  base: number,
+  { baseBytes }: ShapeOptions,
+): Task {
   const task = level0Task(state, base);
   const tables = state.levels[0];
-  if (!isLopsided(task) || tables.length < 2) return task;
+  const ratio = sumBytes(tables) < baseBytes
+    ? LEVEL_0_TINY_RATIO
+    : LEVEL_0_SMALL_RATIO;
+  if (!isLopsided(task, ratio) || tables.length < 2) return task;
   let count = 2;
   while (
     count < tables.length &&
@@ -286,8 +295,11 @@ function fullLevel0Task(state: State, base: number): Task {
 }
 
 /** Whether a task would rewrite far more than it brings down. */
-function isLopsided({ upper, lower }: Task): boolean {
-  return sumBytes(lower) > LEVEL_0_SMALL_RATIO * sumBytes(upper);
+function isLopsided(
+  { upper, lower }: Task,
+  ratio: number = LEVEL_0_SMALL_RATIO,
+): boolean {
+  return sumBytes(lower) > ratio * sumBytes(upper);
 }
 
 /** Merges the newest tables of level 0 into one that stays there. */

@@ -103,6 +103,22 @@ Deno.test("all of level 0 goes to the base, with what overlaps there", () => {
   assert.deepEqual(task.lower, [six[1], six[2]]);
 });
 
+Deno.test("a level 0 below the base size gathers until it is nearly as large as the last level", () => {
+  const levelOf = (bytesEach: number, lastBytes: number, baseBytes: number) =>
+    pickTask(
+      state({
+        0: Array.from({ length: 4 }, () => table("a", "z", bytesEach)),
+        6: [table("a", "z", lastBytes)],
+      }),
+      { baseBytes, levelFactor: 10, level0Compact: 4, tableBytes: 100 },
+      new Map(),
+      new Set(),
+    )!.toLevel;
+  assert.equal(levelOf(10, 80, 100), 0);
+  assert.equal(levelOf(16, 80, 100), 6);
+  assert.equal(levelOf(10, 80, 40), 6);
+});
+
 Deno.test("level 0 stops at a level above the base that holds its keys: nothing newer sinks below it", () => {
   const zero = [1, 2, 3, 4].map(() => table("d", "k"));
   const task = pick(
