@@ -252,3 +252,6 @@ export const OBSERVER_RETRY_MS = 1000;
 
 /** The most by which a test may advance the clock at once: 1000 years. */
 export const ADVANCE_MS_MAX = 31_556_952_000_000n;
+
+/** SSTables that a merge reads at the same time: those of level 0, and one of each level below. */
+export const MERGED_TABLES_MAX = 64;

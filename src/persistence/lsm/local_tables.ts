@@ -1,6 +1,7 @@
 /** Work on tables with a module instance of its own, in whatever thread this is. */
 
 import type { Files } from "../../base/interfaces.ts";
+import { MERGED_TABLES_MAX } from "../../base/limits.ts";
 import { type LsmCore, present } from "../../core/mod.ts";
 import {
   BlockFiles,
@@ -38,7 +39,6 @@ import type {
 } from "./table_worker.ts";
 import { KeyWalk, versionOf, type WalkParts } from "./table_walk.ts";
 import { findUntouched, spansAround } from "./untouched.ts";
-import { MERGED_TABLES_MAX } from "./options.ts";
 import { makeTable } from "./versions.ts";
 
 /** Blocks that work on tables keeps. It reads them once, so they fit the CPU's cache. */

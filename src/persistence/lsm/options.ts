@@ -51,9 +51,6 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   levelFactor: 10,
 };
 
-/** Tables that a merge reads at the same time: those of level 0, and one of each level below. */
-export const MERGED_TABLES_MAX = 64;
-
 /** The options of a table that is written to a level. */
 export function tableOptionsOf(
   options: LsmOptions,

@@ -1,5 +1,6 @@
 /** Reading a table from front to back, in pieces of many blocks. */
 
+import { MERGED_TABLES_MAX } from "../../base/limits.ts";
 import {
   type Block,
   type BlockFiles,
@@ -7,7 +8,6 @@ import {
   HUGE_BYTES,
 } from "./block_files.ts";
 import { HEAT_PARTITION } from "./codes.ts";
-import { MERGED_TABLES_MAX } from "./options.ts";
 
 /** Bytes read at once, at most, by whoever goes through a table from front to back. */
 const AHEAD_BYTES_MAX = 256 * 1024;

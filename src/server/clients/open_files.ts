@@ -3,7 +3,11 @@
  * that the server itself needs, or nothing is saved any more once there are many.
  */
 
-import { HTTP_CONNECTIONS_MAX, REFUSED_MAX } from "../../base/limits.ts";
+import {
+  HTTP_CONNECTIONS_MAX,
+  MERGED_TABLES_MAX,
+  REFUSED_MAX,
+} from "../../base/limits.ts";
 import type { Config, ConfigValues } from "../../config/mod.ts";
 import type { Logs } from "../../monitoring/log/log.ts";
 
@@ -17,8 +21,6 @@ const FILES = 16;
 const LEAVING = 16;
 /** The LSM store: its lock and manifest, tables being written and copied. */
 const STORE_FILES = 16;
-/** Tables that the thread for tables reads (`MERGED_TABLES_MAX` in src/persistence/lsm/options.ts). */
-const WORKER_TABLES = 64;
 /** Tables that look-ups keep open: a share of all descriptors. */
 const TABLES_SHARE = 1 / 16;
 const TABLES_MIN = 4;
@@ -46,7 +48,7 @@ function reservedDescriptors(
     httpPorts.length * HTTP_CONNECTIONS_MAX +
     (ioThreads > 1 ? ioThreads * IO_THREAD : 0);
   return storageEngine === "lsm"
-    ? reserved + STORE_FILES + WORKER_TABLES +
+    ? reserved + STORE_FILES + MERGED_TABLES_MAX +
       TABLE_FILES * openTablesMax(limit)
     : reserved;
 }
