@@ -17,6 +17,7 @@
 import { crc32 } from "node:zlib";
 import type { Server } from "../../../src/server/server.ts";
 import { SeededRandom, testSeed } from "../random.ts";
+import { sampled } from "../scale.ts";
 import { type Machine, SimulatedNetwork } from "./network.ts";
 import { SimulatedServer } from "./server.ts";
 import { SimulatedStore } from "./store.ts";
@@ -159,14 +160,21 @@ export async function simulate<T>(
   }
 }
 
-/** `simulate` above a device. The seed chooses the way of reading, unless `AIKV_TEST_READS` does. */
-export function simulateOnDevice<T>(
-  test: (world: World) => Promise<T>,
+let deviceRuns = 0;
+
+/**
+ * `simulate` above a device, with each way of reading, or that of `AIKV_TEST_READS`. Below scale 1,
+ * the tests of a run take the two in turn.
+ */
+export async function simulateOnDevice(
+  test: (world: World) => Promise<unknown>,
   seed = testSeed(),
-): Promise<T> {
-  return simulate((world) => {
-    // All tests of a run share the seed, and are to cover both ways between them.
-    world.reads ??= (seed + `${test}`.length) % 2 === 0 ? "direct" : "threads";
-    return test(world);
-  }, seed);
+): Promise<void> {
+  const ways = ["direct", "threads"] as const;
+  for (const way of sampled(ways, [ways[(seed + deviceRuns++) % 2]])) {
+    await simulate((world) => {
+      world.reads ??= way;
+      return test(world);
+    }, seed);
+  }
 }
