@@ -24,8 +24,14 @@ import { RECORD_BYTES } from "./workloads.ts";
 const MULTIPLES = [10, 30];
 /** The share of the memory that a server is told of. The rest is for its runtime and the page cache. */
 const TOLD_SHARE = 1 / 2;
-/** Loading is not what is measured, so AiKv has this much until then. */
-const LOADING_MAXMEMORY = "2gb";
+/** The speed of loading is not measured, so until the restart a server has these settings. */
+const LOADING_SETTINGS = {
+  aikv: [["maxmemory", "4gb"]],
+  kvrocks: [
+    ["rocksdb.write_buffer_size", "256"],
+    ["rocksdb.max_write_buffer_number", "4"],
+  ],
+};
 
 interface Limited extends Tested {
   readonly server: ServerProcess;
@@ -52,8 +58,8 @@ async function start(
         toldMib,
       ),
   );
-  if (isAikv) {
-    await server.call("CONFIG", "SET", "maxmemory", LOADING_MAXMEMORY);
+  for (const setting of LOADING_SETTINGS[isAikv ? "aikv" : "kvrocks"]) {
+    await server.call("CONFIG", "SET", ...setting);
   }
   const side: Deployment = {
     title: multiple === MULTIPLES[0]
