@@ -5,6 +5,7 @@
  * So nine tenths of the data are in the last level, however much there is.
  */
 
+import { MERGED_TABLES_MAX } from "../../base/limits.ts";
 import { compareBytes } from "./byte_codec.ts";
 import { LEVELS } from "./codes.ts";
 import type { State } from "./edit.ts";
@@ -25,6 +26,8 @@ const LEVEL_0_SMALL_RATIO = 3;
 const LEVEL_0_TINY_RATIO = 1.25;
 /** A merge within level 0 includes an older table of up to this times the newer ones. */
 const TIER_RATIO = 1.25;
+/** One checkpoint can bring more. Beyond this, a merge would read a table anew for each block. */
+const LEVEL_0_MERGED_MAX = MERGED_TABLES_MAX - LEVELS;
 /** A compaction reclaims space if at least this share of its input is garbage. */
 const GARBAGE_SHARE_MIN = 1 / 10;
 
@@ -303,11 +306,11 @@ function isLopsided(
 }
 
 /** Merges the newest tables of level 0 into one that stays there. */
-function intraLevel0Task(upper: readonly TableInfo[]): Task {
+function intraLevel0Task(newest: readonly TableInfo[]): Task {
   return {
     fromLevel: 0,
     toLevel: 0,
-    upper,
+    upper: newest.slice(0, LEVEL_0_MERGED_MAX),
     lower: [],
     isBottom: false,
     isMove: false,
@@ -350,8 +353,10 @@ function makeTask(
   state: State,
   fromLevel: number,
   toLevel: number,
-  upper: readonly TableInfo[],
+  tables: readonly TableInfo[],
 ): Task {
+  // The oldest are last.
+  const upper = tables.slice(-LEVEL_0_MERGED_MAX);
   const lower = overlapping(state.levels[toLevel], upper);
   const all = keyRange([...upper, ...lower]);
   const isBottom = !state.levels.slice(toLevel + 1).flat()

@@ -87,8 +87,7 @@ const TRANSACTION_STALLS_MAX = 3;
 /**
  * Keys in the order of a hash touch all tables of the next level, whose cost is
  * the same for few tables and many: so more of them gather first. A look-up asks
- * each for its filter only. A full level 0 stays below the 64 files that a merge
- * keeps open.
+ * each for its filter only.
  */
 const LEVEL_0 = {
   level0ExtraBits: 5,

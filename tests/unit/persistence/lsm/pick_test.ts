@@ -119,6 +119,22 @@ Deno.test("a level 0 below the base size gathers until it is nearly as large as 
   assert.equal(levelOf(10, 80, 40), 6);
 });
 
+Deno.test("a merge takes no more of level 0 than it keeps open: the oldest to sink, the newest to stay", () => {
+  const level0 = Array.from({ length: 100 }, () => table("a", "z"));
+  const pick = (lastBytes: number) =>
+    pickTask(
+      state({ 0: level0, 6: [table("a", "z", lastBytes)] }),
+      { baseBytes: 1e6, levelFactor: 10, level0Compact: 4, tableBytes: 100 },
+      new Map(),
+      new Set(),
+    )!;
+  assert.deepEqual([pick(10).toLevel, pick(10).upper], [6, level0.slice(43)]);
+  assert.deepEqual(
+    [pick(1e5).toLevel, pick(1e5).upper],
+    [0, level0.slice(0, 57)],
+  );
+});
+
 Deno.test("level 0 stops at a level above the base that holds its keys: nothing newer sinks below it", () => {
   const zero = [1, 2, 3, 4].map(() => table("d", "k"));
   const task = pick(
