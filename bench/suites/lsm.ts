@@ -210,15 +210,20 @@ export const LSM: Suite = workloadSuite(
   "lsm",
   "strings and collections in the LSM engine, beside Kvrocks",
   ["kvrocks"],
-  (run) => [
-    ...stringWorkloads(run),
-    ...collectionWorkloads(
-      run.scaled(320),
-      besideKvrocks(MAXMEMORY_MIB_MIN),
-      "",
-    ),
-    ...collectionWorkloads(run.scaled(20), BESIDE_MEMORY_ENGINE, "-in-memory"),
-  ],
+  (run) =>
+    [
+      ...stringWorkloads(run),
+      ...collectionWorkloads(
+        run.scaled(320),
+        besideKvrocks(MAXMEMORY_MIB_MIN),
+        "",
+      ),
+      ...collectionWorkloads(
+        run.scaled(20),
+        BESIDE_MEMORY_ENGINE,
+        "-in-memory",
+      ),
+    ].map((workload) => ({ ...workload, turnSeconds: TURN_SECONDS })),
   "builds",
 );
 
