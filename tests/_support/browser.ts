@@ -5,6 +5,7 @@
 
 import { type Browser, chromium, firefox, type Page } from "playwright-core";
 import { hasProgram, redisTest } from "./redis_tools.ts";
+import { sampled } from "./scale.ts";
 import { shared } from "./shared.ts";
 
 /** It draws no window around a page, which more than halves the cost of opening one. */
@@ -61,6 +62,13 @@ const BROWSERS = {
 
 export type BrowserName = keyof typeof BROWSERS;
 export const BROWSER_NAMES = Object.keys(BROWSERS) as readonly BrowserName[];
+
+let turn = 0;
+
+/** The browsers for a test that suits all. Below scale 1, the tests of a file take them in turn. */
+export function nextBrowsers(): readonly BrowserName[] {
+  return sampled(BROWSER_NAMES, [BROWSER_NAMES[turn++ % BROWSER_NAMES.length]]);
+}
 
 /** Defines a test that is given a browser; ignored where there is none. */
 export function browserTest(

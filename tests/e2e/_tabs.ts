@@ -4,9 +4,9 @@
 import { strict as assert } from "node:assert";
 import type { CDPSession, Page } from "playwright-core";
 import {
-  BROWSER_NAMES,
   type BrowserName,
   browserTest,
+  nextBrowsers,
   WAIT_MS,
 } from "../_support/browser.ts";
 import { repositoryRoot } from "../_support/mod.ts";
@@ -40,7 +40,7 @@ export interface TabsOptions {
 }
 
 /**
- * Defines a test for each browser. `newTab` opens another tab, in which `aikv` is the
+ * Defines a test for each of its browsers. `newTab` opens another tab, in which `aikv` is the
  * module. An uncaught error in a tab fails the test.
  */
 export function tabsTest(
@@ -50,7 +50,7 @@ export function tabsTest(
     site: Site,
     browserName: BrowserName,
   ) => Promise<void>,
-  { headers, pages, browsers = BROWSER_NAMES }: TabsOptions = {},
+  { headers, pages, browsers = nextBrowsers() }: TabsOptions = {},
 ): void {
   for (const browserName of browsers) {
     browserTest(`${name}, in ${browserName}`, async (browser) => {

@@ -3,7 +3,12 @@
 import { strict as assert } from "node:assert";
 import { chromium } from "playwright-core";
 import { commandNames } from "../../npm/build/command_types.ts";
-import { BROWSER_NAMES, browserTest, newPage } from "../_support/browser.ts";
+import {
+  BROWSER_NAMES,
+  browserTest,
+  newPage,
+  nextBrowsers,
+} from "../_support/browser.ts";
 import { repositoryRoot } from "../_support/mod.ts";
 import { findNode } from "../_support/node.ts";
 import { redisTest } from "../_support/redis_tools.ts";
@@ -42,7 +47,7 @@ async function visit(page, site) {
   return page;
 }
 
-function pageTest(name, run, browserNames = BROWSER_NAMES) {
+function pageTest(name, run, browserNames = nextBrowsers()) {
   for (const browserName of browserNames) {
     browserTest(`${name} (${browserName})`, async (browser) => {
       await buildPackage();

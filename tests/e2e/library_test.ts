@@ -46,7 +46,10 @@ for (const [name, runtime] of Object.entries(RUNTIMES)) {
       const long = isNode || testScale() > 1
         ? ["sharing", "handover", "endurance"]
         : [];
-      for (const file of ["database", "objects", "whole", ...long]) {
+      const short = isNode
+        ? ["objects", "whole"]
+        : sampled(["objects", "whole"], []);
+      for (const file of ["database", ...short, ...long]) {
         await t.step(
           file,
           () => runLibraryTests(installed, runtime, file, env),
