@@ -22,7 +22,17 @@ export const YCSB_PAGE: Page = {
   blocks: {
     memory: comparison("memory"),
     lsm: comparison("lsm"),
-    device: { suite: "ycsb", workloads: ["device"] },
+    device: {
+      suite: "ycsb",
+      workloads: ["device"],
+      figures: [
+        "perSecond",
+        "p99Ms",
+        "cpuUs",
+        "bytes to disk per byte written",
+        "bytes on disk per byte of values",
+      ],
+    },
     cluster: comparison("cluster"),
     operations: {
       suite: "ycsb",

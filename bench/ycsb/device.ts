@@ -28,7 +28,7 @@ const TOLD_SHARE = 1 / 2;
 const LOADING_SETTINGS = {
   aikv: [["maxmemory", "4gb"]],
   kvrocks: [
-    ["rocksdb.write_buffer_size", "256"],
+    ["rocksdb.write_buffer_size", "32"],
     ["rocksdb.max_write_buffer_number", "4"],
   ],
 };
