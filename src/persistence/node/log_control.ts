@@ -236,7 +236,7 @@ export class LogControl {
     if (nowMs - this.#checkedMs < FILE_CHECK_MS) return;
     this.#checkedMs = nowMs;
     this.#checkedHead = writer.head;
-    if (directory.lacksFiles) this.noteUnlinked();
+    if (directory.lacksFiles) writer.noteUnlinked();
   }
 
   cron(): void {
