@@ -57,6 +57,7 @@ export class ServerProcess extends Server {
     label: string,
     port: number,
     readonly directory: string,
+    readonly isKept: boolean,
     command: Deno.Command,
     probe: Probe,
   ) {
@@ -83,14 +84,14 @@ export class ServerProcess extends Server {
    * @throws {Error} with the end of its log, if it exits or does not answer
    */
   static async launch(
-    { title, path, launcher = [] }: Pick<
+    { title, path, launcher = [], directory: kept }: Pick<
       Program,
-      "title" | "path" | "launcher"
+      "title" | "path" | "launcher" | "directory"
     >,
     argsFor: (port: number, directory: string) => string[],
     probe: Probe = ANSWERS_INFO,
   ): Promise<ServerProcess> {
-    const directory = await Deno.makeTempDir({ prefix: "aikv-bench-" });
+    const directory = kept ?? await Deno.makeTempDir({ prefix: "aikv-bench-" });
     const port = findFreePort();
     const [first, ...args] = [...launcher, path, ...argsFor(port, directory)];
     const command = new Deno.Command(first, {
@@ -99,7 +100,14 @@ export class ServerProcess extends Server {
       stdout: "null",
       stderr: "inherit",
     });
-    const server = new ServerProcess(title, port, directory, command, probe);
+    const server = new ServerProcess(
+      title,
+      port,
+      directory,
+      kept !== undefined,
+      command,
+      probe,
+    );
     live.add(server);
     try {
       await server.#spawn();
@@ -130,14 +138,15 @@ export class ServerProcess extends Server {
       await this.#child.status;
     }
     live.delete(this);
-    await Deno.remove(this.directory, { recursive: true });
+    if (!this.isKept) await Deno.remove(this.directory, { recursive: true });
   }
 
-  /** Kills all servers, stopped ones too, removes their directories, and exits. */
+  /** Kills all servers, stopped ones too, removes their temporary directories, and exits. */
   static exit(code: number): never {
     for (const server of live) {
       if (!server.#hasExited) server.suspend(false);
       server.signal("SIGKILL");
+      if (server.isKept) continue;
       rmSync(server.directory, { recursive: true, force: true, maxRetries: 5 });
     }
     Deno.exit(code);

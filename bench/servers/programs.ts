@@ -21,6 +21,8 @@ export interface Program {
   readonly args?: readonly string[];
   /** A command line that its servers are started through. It must end in `exec`. */
   readonly launcher?: readonly string[];
+  /** Its server's directory, which is kept. Without it, each gets a temporary one. */
+  readonly directory?: string;
 }
 
 /** Identifies a server by its `--version`; undefined if there is no such program. */

@@ -36,6 +36,17 @@ export class Table {
     this.chooser = new Chooser(recordCount);
   }
 
+  /** Takes over the records that an earlier run has inserted. */
+  resume(count: number): void {
+    const { chooser } = this;
+    const key = new Key();
+    for (let i = 0; i < count; i++) {
+      chooser.finishInsert(chooser.startInsert());
+      this.lastScore = Math.max(this.lastScore, key.setToRecord(i).score);
+    }
+    this.valueBytes = count * RECORD_BYTES;
+  }
+
   trafficOf(workload: Workload): Traffic {
     const { nodeCount } = this;
     const nodeOf = (key: Key): number =>

@@ -1,5 +1,6 @@
 /** YCSB with far more data than the servers can keep in memory, page cache included. */
 
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import type { Deployment } from "../runner/lineup.ts";
 import type { Figures, Measured } from "../runner/results.ts";
 import { alternate } from "../runner/rounds.ts";
@@ -8,6 +9,7 @@ import { tuned } from "../runner/tuning.ts";
 import {
   dataBytesOf,
   deviceBytesOf,
+  dropPageCache,
   startKvrocksWithin,
   startLsm,
   untilZero,
@@ -17,6 +19,7 @@ import type { ServerProcess } from "../servers/process.ts";
 import type { Program } from "../servers/programs.ts";
 import { MIB } from "../servers/server.ts";
 import { Table } from "./binding.ts";
+import { INDEX_NAME } from "./requests.ts";
 import { measureLoad, measureWorkloads, type Tested } from "./sequence.ts";
 import { RECORD_BYTES } from "./workloads.ts";
 
@@ -33,22 +36,47 @@ const LOADING_SETTINGS = {
   ],
 };
 
+export interface DeviceOptions {
+  readonly memoryMib: number;
+  readonly connections: number;
+  /** Each side gets a control group of its own below this one. */
+  readonly parentGroup: string;
+  /** Where the loaded stores are kept for the next run. */
+  readonly stores: string | undefined;
+}
+
 interface Limited extends Tested {
   readonly server: ServerProcess;
   readonly group: MemoryGroup;
   readonly isAikv: boolean;
 }
 
+/** The figures of the load. A store that has this file is complete. */
+const loadFileOf = (directory: string): string => `${directory}/load.json`;
+
+/** Makes the directory of a store that is kept. One whose load was interrupted is emptied. */
+function keptStore(directory: string): string {
+  if (!existsSync(loadFileOf(directory))) {
+    rmSync(directory, { recursive: true, force: true });
+  }
+  mkdirSync(directory, { recursive: true });
+  return directory;
+}
+
 async function start(
   { stack }: Run,
   program: Program,
   multiple: number,
-  memoryMib: number,
-  parentGroup: string,
+  { memoryMib, parentGroup, stores }: DeviceOptions,
 ): Promise<Limited> {
   const group = stack.use(new MemoryGroup(parentGroup));
   const isAikv = program.kind === "aikv";
-  const limited = { ...program, launcher: group.launcher };
+  const records = Math.ceil(multiple * memoryMib * MIB / RECORD_BYTES);
+  const limited = {
+    ...program,
+    launcher: group.launcher,
+    directory: stores && keptStore(`${stores}/ycsb-${program.kind}-${records}`),
+  };
   const toldMib = Math.ceil(memoryMib * TOLD_SHARE);
   const server = stack.use(
     isAikv
@@ -58,9 +86,6 @@ async function start(
         toldMib,
       ),
   );
-  for (const setting of LOADING_SETTINGS[isAikv ? "aikv" : "kvrocks"]) {
-    await server.call("CONFIG", "SET", ...setting);
-  }
   const side: Deployment = {
     title: multiple === MULTIPLES[0]
       ? program.title
@@ -70,23 +95,25 @@ async function start(
     servers: [server],
     afterRound: () => server.untilIdle(),
   };
-  const records = Math.ceil(multiple * memoryMib * MIB / RECORD_BYTES);
   return { side, table: new Table(records), records, server, group, isAikv };
 }
 
-/** Starts a loaded server again, within its memory. */
-async function confine(
-  { server, group, isAikv }: Limited,
-  memoryMib: number,
-): Promise<void> {
+/** Waits until a server has written everything to its tables, and has merged them. */
+async function settle({ server, isAikv }: Limited): Promise<void> {
   if (isAikv) {
     await server.call("LSM", "CHECKPOINT");
     await untilZero(server, "aof_rewrite_in_progress");
     await untilZero(server, "lsm_merge_in_progress");
   }
   await server.untilIdle();
-  await server.restart();
-  group.limit(memoryMib);
+}
+
+/** Starts a loaded server again within its memory, and with nothing in the page cache. */
+async function confine(one: Limited, memoryMib: number): Promise<void> {
+  await settle(one);
+  await one.server.restart();
+  dropPageCache(one.server.directory);
+  one.group.limit(memoryMib);
 }
 
 /** Begins to count; the result gives the figures of the disk since then. */
@@ -102,32 +129,46 @@ function countWrites({ server, table }: Limited): () => Figures {
   });
 }
 
-/** Loads and measures each side in a control group of its own, below `parentGroup`. */
+/** Loads a server, unless an earlier run has; returns the figures of that load. */
+async function load(one: Limited, connections: number): Promise<Figures> {
+  const { server, table, isAikv } = one;
+  const path = loadFileOf(server.directory);
+  if (existsSync(path)) {
+    table.resume(Number(await server.call("ZCARD", INDEX_NAME)));
+    return JSON.parse(Deno.readTextFileSync(path));
+  }
+  for (const setting of LOADING_SETTINGS[isAikv ? "aikv" : "kvrocks"]) {
+    await server.call("CONFIG", "SET", ...setting);
+  }
+  const counted = countWrites(one);
+  await measureLoad([one], connections);
+  await settle(one);
+  const figures = counted();
+  Deno.writeTextFileSync(path, JSON.stringify(figures));
+  return figures;
+}
+
+/** Loads and measures each side. */
 export async function* measureOnDevice(
   run: Run,
-  memoryMib: number,
-  connections: number,
-  parentGroup: string,
+  options: DeviceOptions,
 ): AsyncIterable<Measured> {
+  const { memoryMib, connections } = options;
   const all: Limited[] = [];
   for (const program of run.programs) {
     for (const multiple of MULTIPLES.slice(0, program.isPeer ? 1 : undefined)) {
-      all.push(await start(run, program, multiple, memoryMib, parentGroup));
+      all.push(await start(run, program, multiple, options));
     }
   }
   const sides = all.map(({ side }) => side);
-  const rowsOf = (
-    label: string,
-    counts: (() => Figures)[],
-  ): Promise<Measured[]> =>
-    alternate(sides, 1, (side) => ({ [label]: counts[sides.indexOf(side)]() }));
-  const loading = all.map(countWrites);
-  await measureLoad(all, connections);
-  const loaded = await rowsOf("Load", loading);
+  const loaded = await alternate(sides, 1, async (side) => ({
+    Load: await load(all[sides.indexOf(side)], connections),
+  }));
   for (const one of all) await confine(one, memoryMib);
-  const working = all.map(countWrites);
+  const counts = all.map(countWrites);
   yield* measureWorkloads(run, all, connections, true);
-  for (const row of [...loaded, ...await rowsOf("A to F", working)]) {
-    yield { ...row, isUntimed: true };
-  }
+  const worked = await alternate(sides, 1, (side) => ({
+    "A to F": counts[sides.indexOf(side)](),
+  }));
+  for (const row of [...loaded, ...worked]) yield { ...row, isUntimed: true };
 }

@@ -1,5 +1,6 @@
 /** The command line of `deno task ycsb`. */
 
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { latestBinary } from "../../tests/_support/latest.ts";
@@ -59,6 +60,7 @@ export const USAGE = `deno task ycsb [options]
   --valkey PATH       Valkey ($AIKV_TEST_VALKEY, or valkey-server)
   --kvrocks PATH      Kvrocks (kvrocks)
   --cgroup DIR        where device makes its control groups (its own group)
+  --stores DIR        where device keeps its stores, so that the next run need not load them
 ${
   Object.entries(NUMBERS).map(([name, [otherwise, , , meaning]]) =>
     `  ${`--${name} N`.padEnd(20)}${meaning} (${otherwise})`
@@ -76,6 +78,7 @@ export interface Options {
     Record<"server" | "reference" | "valkey" | "kvrocks", string>
   >;
   readonly cgroup: string | undefined;
+  readonly stores: string | undefined;
   readonly numbers: Readonly<Record<NumberName, number>>;
   /** The sizes that were given, which the captions of the report repeat. */
   readonly deviations: readonly string[];
@@ -117,6 +120,7 @@ export function parseOptions(args: readonly string[]): Options {
     "valkey",
     "kvrocks",
     "cgroup",
+    "stores",
   ];
   const { values: { help, report, ...rest } } = parseArgs({
     args: [...args],
@@ -147,6 +151,7 @@ export function parseOptions(args: readonly string[]): Options {
       kvrocks: texts.kvrocks ?? "kvrocks",
     },
     cgroup: texts.cgroup,
+    stores: texts.stores && resolve(texts.stores),
     numbers: Object.fromEntries(
       numberNames.map((name) => [name, numberOf(name, texts[name])]),
     ) as Options["numbers"],

@@ -106,7 +106,11 @@ async function* compare(
   }));
 }
 
-function caseOf(name: PartName, run: Run, { numbers, cgroup }: Options): Case {
+function caseOf(
+  name: PartName,
+  run: Run,
+  { numbers, cgroup, stores }: Options,
+): Case {
   const comparison = (lineup: Lineup): Case => ({
     name,
     measure: () => compare(run, lineup, numbers),
@@ -122,12 +126,12 @@ function caseOf(name: PartName, run: Run, { numbers, cgroup }: Options): Case {
       return {
         name,
         measure: () =>
-          measureOnDevice(
-            run,
-            numbers["memory-mib"],
-            numbers.clients,
-            cgroup ?? ownMemoryGroup(),
-          ),
+          measureOnDevice(run, {
+            memoryMib: numbers["memory-mib"],
+            connections: numbers.clients,
+            parentGroup: cgroup ?? ownMemoryGroup(),
+            stores,
+          }),
       };
     case "cluster":
       return comparison(CLUSTERS);

@@ -9,7 +9,7 @@ import { FIELD_BYTES, FIELD_COUNT } from "./workloads.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-const INDEX_NAME = "_indices";
+export const INDEX_NAME = "_indices";
 export const INDEX_KEY: Key = new Key()
   .setToBytes(encode(INDEX_NAME), 0, INDEX_NAME.length);
 
