@@ -7,7 +7,7 @@
  *
  *   +0 block +4 entriesEnd (addresses)  +8 at: the entry behind the current one
  *   +12 restarts  +16 restartCount  +20 key (buffer)  +24 value  +28 valueLength
- *   +32 deleted  +36 isExact
+ *   +32 deleted  +36 isExact  +37 isIndex  +40 handleEnd
  *
  * It owns the buffer of its key. The block must stay while the cursor is used.
  */
@@ -43,6 +43,17 @@ export class BlockCursor {
   deleted: u32;
   /** Whether `blockCursorFind` found the key itself. */
   isExact: bool;
+  /** Whether the values are handles. The cursor reads each that it passes, and ends with the current one. */
+  isIndex: bool;
+  /** The end of the block that the last of them names. */
+  handleEnd: u32;
+}
+
+/** A cursor for the blocks of an index. */
+export function indexCursorNew(): u32 {
+  const ptr = blockCursorNew();
+  if (ptr != 0) changetype<BlockCursor>(ptr).isIndex = true;
+  return ptr;
 }
 
 export function blockCursorNew(): u32 {
@@ -87,6 +98,7 @@ export function blockCursorSet(ptr: u32, block: u32, bytes: u32): bool {
   c.restarts = block + bytes - 4 - (count << 2);
   c.entriesEnd = c.restarts;
   c.at = block;
+  c.handleEnd = 0;
   bufferSetLength(c.key, 0);
   return true;
 }
@@ -166,7 +178,7 @@ export function blockCursorNext(ptr: u32): i32 {
   c.valueLength = valueBytes >> 1;
   c.deleted = valueBytes & 1;
   c.at = c.value + c.valueLength;
-  return LSM_FOUND;
+  return c.isIndex && !handleRead(c, c.value, c.valueLength) ? LSM_CORRUPT : LSM_FOUND;
 }
 
 /**
@@ -197,6 +209,7 @@ export function blockCursorSeek(ptr: u32, key: u32, keyLength: u32): i32 {
   const group = findGroup(c, key, keyLength);
   if (group == 0) return LSM_CORRUPT;
   c.at = group;
+  c.handleEnd = 0;
   bufferSetLength(c.key, 0);
   while (true) {
     const code = blockCursorNext(ptr);
@@ -246,9 +259,11 @@ export function blockCursorFind(ptr: u32, key: u32, keyLength: u32): i32 {
   if (groupBytes <= TOUCHED_BYTES_MAX) touchBytes(at, min<u32>(groupBytes, end - at));
   let matched: u32 = 0;
   let previousLength: u32 = 0;
+  c.handleEnd = 0;
   while (at != end) {
     const suffix = readHead(at, end);
     if (suffix == 0 || shared > previousLength) return LSM_CORRUPT;
+    if (c.isIndex && !handleRead(c, suffix + rest, valueBytes >> 1)) return LSM_CORRUPT;
     previousLength = shared + rest;
     // An entry that shares more has the byte that put the previous one below the key.
     if (shared <= matched) {
@@ -281,15 +296,16 @@ export let handleValueLength: u32 = 0;
 /** Bytes of a value that a summary repeats. */
 export const SUMMARY_BYTES: u32 = 32;
 
-/** Reads the value of an index entry; false when it is not sound. */
-export function handleRead(ptr: u32, length: u32): bool {
+/** Reads the value of an index entry; false when it is not sound. An offset of 0 stands for the end of the block before. */
+function handleRead(c: BlockCursor, ptr: u32, length: u32): bool {
   const end = ptr + length;
   const at = varintRead(ptr, end);
   if (at == 0) return false;
-  handleOffset = varintValue;
+  handleOffset = varintValue == 0 ? c.handleEnd : varintValue;
   const rest = varintRead(at, end);
   if (rest == 0) return false;
   handleStored = varintValue;
+  c.handleEnd = handleOffset + handleStored;
   handleSummary = 0;
   if (rest == end) return true;
   handleSummary = varintRead(rest, end);

@@ -91,6 +91,14 @@ function usedBytes(): u64 {
   return dataRing.used + metaRing.used + fingerprintRing.used;
 }
 
+/** The bytes that blocks of a heat, from HEAT_PARTITION up, can take without evicting their like. */
+export function cacheRoom(heat: u32): f64 {
+  const taken = heat == HEAT_FINGERPRINTS
+    ? usedBytes()
+    : metaRing.used + min<u64>(dataRing.used, limit >> DATA_SHARE_SHIFT);
+  return <f64>(limit - min<u64>(taken, limit));
+}
+
 export function cacheUsed(): f64 {
   return <f64>usedBytes();
 }

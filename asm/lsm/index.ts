@@ -61,6 +61,7 @@ export {
   cacheSetDataLimit,
   cacheSetLimit,
   cachePin,
+  cacheRoom,
   cacheUnpin,
   cacheUsed,
 } from "./cache";
@@ -72,6 +73,7 @@ export {
   neededOffset,
   neededTable,
 } from "./status";
+export { tablePreload } from "./preload";
 export { tableFree, tableNew } from "./table";
 export {
   versionAdd,

@@ -17,8 +17,8 @@ import {
   blockCursorSet,
   handleIsBefore,
   handleOffset,
-  handleRead,
   handleStored,
+  indexCursorNew,
 } from "./block";
 import {
   blockBytesOf,
@@ -114,13 +114,15 @@ export function lookupFilterWrong(): f64 {
   return <f64>filterWrong;
 }
 
-/** The cursor of all look-ups: none keeps it from one call to the next. */
+/** The cursors of all look-ups: none keeps them from one call to the next. */
 let cursor: u32 = 0;
+let indexCursor: u32 = 0;
 
 /** Sets look-ups up; false when out of memory. */
 export function lookupInit(): bool {
   cursor = blockCursorNew();
-  return cursor != 0;
+  indexCursor = indexCursorNew();
+  return cursor != 0 && indexCursor != 0;
 }
 
 /** A look-up of a key, which is copied; 0 when out of memory. The version must stay. */
@@ -330,12 +332,10 @@ function takeAnswer(op: Lookup, mayHold: bool): i32 {
 function findHandle(op: Lookup, table: Table, key: u32, offset: u32, stored: u32, heat: u32): i32 {
   const block = cacheFind(table.number, offset);
   if (block == 0) return need(table.number, offset, stored, heat);
-  const found = changetype<BlockCursor>(cursor);
   // The key is not above the last of the table or partition, so there must be an entry.
   if (
-    !blockCursorSet(cursor, blockData(block), blockBytesOf(block)) ||
-    blockCursorFind(cursor, key, op.keyLength) != LSM_FOUND ||
-    !handleRead(found.value, found.valueLength) || !handleIsBefore(offset)
+    !blockCursorSet(indexCursor, blockData(block), blockBytesOf(block)) ||
+    blockCursorFind(indexCursor, key, op.keyLength) != LSM_FOUND || !handleIsBefore(offset)
   ) return corrupt(table.number, offset);
   op.offset = handleOffset;
   op.stored = handleStored;

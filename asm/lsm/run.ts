@@ -21,10 +21,10 @@ import {
   blockCursorSetSummary,
   handleIsBefore,
   handleOffset,
-  handleRead,
   handleStored,
   handleSummary,
   handleValueLength,
+  indexCursorNew,
   SUMMARY_BYTES,
 } from "./block";
 import {
@@ -112,8 +112,8 @@ export function runNew(
   r.count = count;
   r.heat = heat;
   r.summarizedAbove = u32.MAX_VALUE;
-  r.top = blockCursorNew();
-  r.index = blockCursorNew();
+  r.top = indexCursorNew();
+  r.index = indexCursorNew();
   r.data = blockCursorNew();
   if (r.top == 0 || r.index == 0 || r.data == 0) {
     runFree(ptr);
@@ -336,11 +336,7 @@ function nextHandle(r: Run, table: Table, cursor: u32, offset: u32): i32 {
     : blockCursorSeek(cursor, r.target, r.targetLength);
   // The block's last key is not below the target, so seeking must find an entry.
   if (code == LSM_OUT_OF_MEMORY || code == LSM_END && r.target == 0) return code;
-  const entry = changetype<BlockCursor>(cursor);
-  if (
-    code != LSM_FOUND || !handleRead(entry.value, entry.valueLength) ||
-    !handleIsBefore(offset)
-  ) return corrupt(table.number, offset);
+  if (code != LSM_FOUND || !handleIsBefore(offset)) return corrupt(table.number, offset);
   r.offset = handleOffset;
   r.stored = handleStored;
   return LSM_FOUND;

@@ -6,15 +6,7 @@
  */
 import { alloc, free } from "../base/memory";
 import { bytesCopy } from "../base/bytes";
-import {
-  BlockCursor,
-  blockCursorFree,
-  blockCursorNew,
-  blockCursorNext,
-  blockCursorSet,
-  handleOffset,
-  handleRead,
-} from "./block";
+import { blockCursorFree, blockCursorNext, blockCursorSet, handleOffset, indexCursorNew } from "./block";
 import {
   blockBytesOf,
   blockData,
@@ -121,13 +113,11 @@ export function tableFree(ptr: u32): void {
 }
 
 function forgetIndexPartitions(t: Table, topLevel: u32): void {
-  const ptr = blockCursorNew();
+  const ptr = indexCursorNew();
   if (ptr != 0 && blockCursorSet(ptr, blockData(topLevel), blockBytesOf(topLevel))) {
-    const cursor = changetype<BlockCursor>(ptr);
-    while (
-      blockCursorNext(ptr) == LSM_FOUND && handleRead(cursor.value, cursor.valueLength) &&
-      handleOffset < t.indexOffset
-    ) cacheForget(cachePeek(t.number, handleOffset));
+    while (blockCursorNext(ptr) == LSM_FOUND && handleOffset < t.indexOffset) {
+      cacheForget(cachePeek(t.number, handleOffset));
+    }
   }
   blockCursorFree(ptr);
 }
@@ -152,7 +142,7 @@ export function tableFillFilterSlot(t: Table, partition: u32): i32 {
   return LSM_FOUND;
 }
 
-function fingerprintsOffset(t: Table, partition: u32): u32 {
+export function fingerprintsOffset(t: Table, partition: u32): u32 {
   return t.filterOffset + t.filterStored + partition * PARTITION_STORED_BYTES;
 }
 

@@ -5,7 +5,8 @@
  *   table   data blocks | filter partitions | fingerprint partitions |
  *           index partitions | top-level index | properties | footer
  *   index partition  a block: a key at or above all of a data block and below
- *           all of the next -> varint offset, varint stored bytes, [summary]
+ *           all of the next -> varint offset, varint stored bytes, [summary].
+ *           The offset is 0 between restart points: the block follows the one before
  *   summary of a block with one large value, whose key is then the index's:
  *           varint value bytes, the first SUMMARY_BYTES of the value
  *   top-level index  a block: the last key of a partition -> the same of it
@@ -73,7 +74,7 @@ import {
   LSM_TOO_LARGE,
 } from "./status";
 import { COMPRESS_BYTES_MAX, storedAppend, TRAILER_BYTES } from "./stored";
-import { varintWrite } from "./varint";
+import { varintRead, varintWrite } from "./varint";
 import { xxh64 } from "../base/xxh64";
 
 export const FORMAT_VERSION: u32 = 3;
@@ -83,12 +84,12 @@ export const FOOTER_BYTES: u32 = 48;
 export const PROPERTIES_BYTES: u32 = 72;
 
 const DATA_RESTART_INTERVAL: u32 = 16;
-const INDEX_RESTART_INTERVAL: u32 = 4;
+const INDEX_RESTART_INTERVAL: u32 = 16;
 const TOP_LEVEL_RESTART_INTERVAL: u32 = 1;
 /** With the cache's header, an index partition fits in 1 KiB. */
 const INDEX_PARTITION_BYTES: u32 = 992;
-/** A partition has at least one restart interval, so long keys do not all reach the top level. */
-const INDEX_PARTITION_ENTRIES_MIN: u32 = INDEX_RESTART_INTERVAL;
+/** So that long keys do not all reach the top level. */
+const INDEX_PARTITION_ENTRIES_MIN: u32 = 4;
 /** Key and value of an entry; larger ones would not leave room for offsets of 32 bits. */
 export const ENTRY_BYTES_MAX: u32 = 1 << 30;
 /** A table ends before this even if asked to go on. */
@@ -430,9 +431,14 @@ function storeIndex(w: TableWriter, cursor: u32, partition: u32, top: u32): bool
       blockWriterBytes(partition) + more > bytesMax &&
       !storePartition(w, partition, top)
     ) return false;
-    if (
-      !blockWriterAdd(partition, blockCursorKey(cursor), length, entry.value, entry.valueLength, false)
-    ) return false;
+    const end = entry.value + entry.valueLength;
+    let handle = entry.value;
+    if (changetype<BlockWriter>(partition).count % INDEX_RESTART_INTERVAL != 0) {
+      // The offset's last byte becomes the whole offset.
+      handle = varintRead(handle, end) - 1;
+      store<u8>(handle, 0);
+    }
+    if (!blockWriterAdd(partition, blockCursorKey(cursor), length, handle, end - handle, false)) return false;
   }
   if (blockCursorNext(cursor) != LSM_END) unreachable();
   if (!storePartition(w, partition, top)) return false;

@@ -241,7 +241,11 @@ export class Compactor {
       isBottom: task.isBottom,
       numbers: this.#log.takeNumbers(count),
       dropsApplied: state.lastDrop,
-      options: tableOptionsOf(this.#options, task.toLevel),
+      options: tableOptionsOf(
+        this.#options,
+        task.toLevel,
+        sumBytes(state.levels.flat()),
+      ),
     });
     this.onMerge(work);
     const written = await work;

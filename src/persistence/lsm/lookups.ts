@@ -11,6 +11,7 @@ import {
 import { CORRUPT, END, FOUND, NEED, PRESENT, TOMBSTONE } from "./codes.ts";
 import { isReadFailure, LsmCorruption } from "./errors.ts";
 import type { Latch } from "./latch.ts";
+import { Preloader } from "./preloader.ts";
 import type { Counters } from "./statistics.ts";
 import type { Version, Versions } from "./versions.ts";
 
@@ -40,6 +41,7 @@ export class Lookups {
   readonly #core: LsmCore;
   readonly #versions: Versions;
   readonly #blocks: BlockFiles;
+  readonly #preloader: Preloader;
   readonly #counters: Counters;
   readonly #onCorruption: (error: LsmCorruption) => void;
 
@@ -53,6 +55,7 @@ export class Lookups {
     this.#core = core;
     this.#versions = versions;
     this.#blocks = blocks;
+    this.#preloader = new Preloader(core, versions, blocks);
     this.#counters = counters;
     this.#onCorruption = onCorruption;
   }
@@ -160,13 +163,18 @@ export class Lookups {
       onBlock: this.#onBlock,
       next: undefined,
     };
+    this.#loadLater(lookup);
+  }
+
+  #loadLater(lookup: Deferred): void {
+    this.#preloader.noteMiss(lookup.version);
     this.#blocks.loadNeededLater(lookup);
   }
 
   readonly #onBlock = (waiter: BlockWaiter, block: number): void => {
     const { op, version, latch, isDirect } = waiter as Deferred;
     if (block !== 0 && !this.#advance(op, block, isDirect)) {
-      return this.#blocks.loadNeededLater(waiter);
+      return this.#loadLater(waiter as Deferred);
     }
     this.#core.x.lookupFree(op);
     this.#versions.release(version);

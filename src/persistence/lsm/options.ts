@@ -51,12 +51,27 @@ export const DEFAULT_OPTIONS: LsmOptions = {
   levelFactor: 10,
 };
 
-/** The options of a table that is written to a level. */
+/** From so many tables on, they grow with the store, up to so many times, so that their files can stay open. */
+const TABLES_BEFORE_GROWTH = 512;
+const TABLE_GROWTH_MAX = 4;
+
+/** The options of a table that is written to a level of a store of so many bytes. */
 export function tableOptionsOf(
   options: LsmOptions,
   level: number,
+  storeBytes: number = 0,
 ): TableOptions {
-  if (level > 0) return options;
+  if (level > 0) {
+    const least = options.tableBytes;
+    const grown = Math.max(
+      least,
+      Math.floor(storeBytes / TABLES_BEFORE_GROWTH),
+    );
+    return {
+      ...options,
+      tableBytes: Math.min(grown, least * TABLE_GROWTH_MAX),
+    };
+  }
   // Each table in level 0 costs every lookup a filter check, so none is split.
   const bitsPerKey = options.bitsPerKey + options.level0ExtraBits;
   return { ...options, tableBytes: 0xffffffff, bitsPerKey };

@@ -52,9 +52,7 @@ export interface Shape {
 }
 
 type ShapeOptions = Pick<LsmOptions, "baseBytes" | "levelFactor">;
-type PickOptions =
-  & ShapeOptions
-  & Pick<LsmOptions, "level0Compact" | "tableBytes">;
+type PickOptions = ShapeOptions & Pick<LsmOptions, "level0Compact">;
 
 export function shapeOf(
   levels: State["levels"],

@@ -135,9 +135,16 @@ export class Salvage {
   #handles(offset: number, bytes: number): Handle[] | null {
     const block = this.#block(offset, bytes);
     if (block === null) return null;
-    return validEntries(block).map(([last, handle]) => {
-      const reader = new VarintReader(handle!);
-      return { last, offset: reader.next(), bytes: reader.next() };
+    let end = 0;
+    return validEntries(block).map(([last, value]) => {
+      const reader = new VarintReader(value!);
+      const handle = {
+        last,
+        offset: reader.next() || end,
+        bytes: reader.next(),
+      };
+      end = handle.offset + handle.bytes;
+      return handle;
     });
   }
 

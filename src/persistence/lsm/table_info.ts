@@ -159,16 +159,17 @@ export function sumBytes(tables: readonly TableInfo[]): number {
   return tables.reduce((sum, table) => sum + table.fileBytes, 0);
 }
 
-/** The bytes of the filters and indexes of all levels. */
+/** The bytes of a table's filter and index. */
+export function indexBytesOf(table: TableInfo): number {
+  return table.fileBytes - (table.filterOffset || table.indexOffset) -
+    table.fingerprintPartitions * LSM_FILTER_PARTITION_STORED_BYTES;
+}
+
+/** The same of all levels. */
 export function sumIndexBytes(
   { levels }: { levels: readonly (readonly TableInfo[])[] },
 ): number {
-  let bytes = 0;
-  for (const table of levels.flat()) {
-    bytes += table.fileBytes - (table.filterOffset || table.indexOffset) -
-      table.fingerprintPartitions * LSM_FILTER_PARTITION_STORED_BYTES;
-  }
-  return bytes;
+  return levels.flat().reduce((sum, table) => sum + indexBytesOf(table), 0);
 }
 
 /** The level and number of each table that matches, as an edit names them. */

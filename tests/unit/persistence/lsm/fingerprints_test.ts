@@ -9,7 +9,7 @@ async function countsOf(cold) {
   return /keys=\d+,expires=\d+/.exec(await cold.send(["INFO keyspace"]))[0];
 }
 
-Deno.test("all forms of SET replace a plain string after one read for the whole table", async () => {
+Deno.test("all forms of SET replace a plain string without reading a data block", async () => {
   const cold = await ColdServer.start();
   const commands = [
     ...["SET key:1 a", "set key:2 b XX", "SET key:3 c KEEPTTL"],
@@ -17,7 +17,8 @@ Deno.test("all forms of SET replace a plain string after one read for the whole 
     ...["SETEX key:6 1000 g", "psetex key:7 1000000 h"],
   ];
   await cold.expectToWait(commands, `${OK.repeat(4)}$-1\r\n${OK.repeat(3)}`);
-  assert.equal(cold.reads, 1);
+  // The partition of fingerprints, and the preload of the table's others.
+  assert.equal(cold.reads, 2);
   for (let round = 0; round < 2; round++) {
     assert.equal(await countsOf(cold), `keys=${KEYS},expires=3`);
     const scanned = await cold.send(["SCAN 0 COUNT 1000"]);

@@ -157,16 +157,21 @@ Deno.test("a table is what the document says", async () => {
     const [offset, stored] = [handle.varint(), handle.varint()];
     assert.equal(offset, end);
     end += stored;
-    const partition = readBlock(readStored(file, number, offset, stored), 4);
+    const partition = readBlock(readStored(file, number, offset, stored), 16);
+    for (const [i, { value }] of partition.entries()) {
+      if (i % 16 !== 0) assert.equal(value[0], 0, "offset");
+    }
     assert.equal(partition.at(-1)!.key, key);
     return partition;
   });
   assert.equal(end, indexAt);
   assert.ok(top.length > 2);
   const entries: Entry[] = [];
+  let blockEnd = 0;
   for (const { key: bound, value } of index) {
     const handle = new Reader(value);
-    const [offset, stored] = [handle.varint(), handle.varint()];
+    const [offset, stored] = [handle.varint() || blockEnd, handle.varint()];
+    blockEnd = offset + stored;
     const block = readBlock(readStored(file, number, offset, stored), 16);
     assert.ok(block.every(({ key }) => key <= bound));
     assert.ok(entries.every(([key]) => key < block[0].key));

@@ -29,6 +29,7 @@ Deno.test("live bytes follow writes and deletions through all levels, and output
   store.limitSpace(LIMIT);
   const sizes = new Map<string, number>();
   const BATCHES = 150;
+  let deepBatches = 0;
   for (let batch = 0; batch < BATCHES; batch++) {
     await write(
       store,
@@ -48,9 +49,10 @@ Deno.test("live bytes follow writes and deletions through all levels, and output
     assert.equal(epoch, store.epoch);
     assert.ok(Math.abs(ratio - 1) < 0.05, `batch ${batch}: ${ratio}`);
     assert.ok(store.fileBytes <= LIMIT, `${store.fileBytes} bytes`);
+    const used = store.statistics.levels.filter(({ tables }) => tables > 0);
+    if (used.length >= 3) deepBatches++;
   }
-  const used = store.statistics.levels.filter(({ tables }) => tables > 0);
-  assert.ok(used.length >= 3);
+  assert.ok(deepBatches > BATCHES / 3, `${deepBatches} with three levels`);
   assert.equal(measured, BATCHES);
   await store.close();
 });

@@ -153,7 +153,7 @@ Deno.test("keys longer than a partition are found, with or without a filter", as
 for (const bitsPerKey of [0, 10]) {
   Deno.test(`a flipped bit in any partition is found and loses no key, with ${bitsPerKey} filter bits per key`, async () => {
     const { files, entries, table, path } = await makeStore(1600, {
-      blockBytes: 1024,
+      blockBytes: 640,
       bitsPerKey,
     });
     const indexFrom = table.filterOffset + table.filterStored;

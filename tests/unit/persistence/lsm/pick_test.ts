@@ -4,6 +4,10 @@ import {
   type State,
 } from "../../../../src/persistence/lsm/edit.ts";
 import {
+  DEFAULT_OPTIONS,
+  tableOptionsOf,
+} from "../../../../src/persistence/lsm/options.ts";
+import {
   pendingBytesOf,
   pickTask,
   shapeOf,
@@ -15,7 +19,6 @@ const OPTIONS = {
   baseBytes: 100,
   levelFactor: 10,
   level0Compact: 4,
-  tableBytes: 50,
 };
 
 let last = 0;
@@ -223,4 +226,10 @@ Deno.test("the pending bytes are those that bring every level within its limit",
   const large = [table("a", "z", 5000)];
   assert.equal(pending({ 5: [table("a", "z", 500)], 6: large }), 0);
   assert.equal(pending({ 5: [table("a", "z", 1000)], 6: large }), 500 + 2500);
+});
+
+Deno.test("tables grow with a store above 8 GiB, up to 64 MiB", () => {
+  const mibAt = (gib: number) =>
+    tableOptionsOf(DEFAULT_OPTIONS, 6, gib * 2 ** 30).tableBytes / 2 ** 20;
+  assert.deepEqual([0, 8, 16, 32, 1000].map(mibAt), [16, 16, 32, 64, 64]);
 });
