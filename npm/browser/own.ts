@@ -3,7 +3,11 @@
 import { EXIT_ENVIRONMENT } from "../../src/base/exit_code.ts";
 import { PoolFiles } from "../../src/platform/browser/files.ts";
 import { browserPlatform } from "../../src/platform/browser/mod.ts";
-import { MemorySlot, storedSlots } from "../../src/platform/browser/slots.ts";
+import {
+  MemorySlot,
+  REVOCATION_LOOK_MS,
+  storedSlots,
+} from "../../src/platform/browser/slots.ts";
 import { SystemRandom } from "../../src/platform/random.ts";
 import { failure } from "../../src/sharing/errors.ts";
 import { Guest } from "../owner/guest.ts";
@@ -11,8 +15,6 @@ import { Ownership } from "../owner/open.ts";
 import { DURABLE } from "../settings.ts";
 import { dataLockOf, listen, PortStream, tryLock } from "./channels.ts";
 import { type Beginning, NO_SECRETS, type Report } from "./messages.ts";
-
-const REVOCATION_LOOK_MS = 1000;
 
 /** What the worker's entry point provides. */
 export interface Scope {

@@ -3,7 +3,7 @@
  * asynchronous, so a few spare ones are kept open, as in SQLite's "opfs-sahpool".
  */
 
-import { sleep } from "../../base/sleep.ts";
+import { sleep, within } from "../../base/sleep.ts";
 
 /** The part of `FileSystemSyncAccessHandle` that is used. Its methods throw `DOMException`. */
 export interface Slot {
@@ -28,18 +28,49 @@ const BUSY_MS = 20;
 /** The standard's name, and WebKit's. */
 const BUSY_ERRORS = ["NoModificationAllowedError", "InvalidStateError"];
 
+/** No event tells that the browser has closed the slots. */
+export const REVOCATION_LOOK_MS = 1000;
+
 /** The slots in the folder `aikv/NAME`. Only a dedicated worker can open them. */
 export async function storedSlots(name: string): Promise<OpenSlot> {
-  let folder = await navigator.storage.getDirectory();
+  /** It stays open for as long as the database. */
+  let first: Slot | undefined;
+  const ask = <Result extends object>(
+    request: Promise<Result>,
+  ): Promise<Result> => unlessRevoked(request, () => first);
+  let folder = await ask(navigator.storage.getDirectory());
   for (const part of ["aikv", name]) {
-    folder = await folder.getDirectoryHandle(part, { create: true });
+    folder = await ask(folder.getDirectoryHandle(part, { create: true }));
   }
-  const open = async (slot: string): Promise<Slot> =>
-    await openWhenFree(await folder.getFileHandle(slot, { create: true }));
+  const open = async (slot: string): Promise<Slot> => {
+    const file = await ask(folder.getFileHandle(slot, { create: true }));
+    const opened = await ask(openWhenFree(file));
+    first ??= opened;
+    return opened;
+  };
   const isDeleted = (): Promise<boolean> =>
-    folder.getFileHandle("a")
+    ask(folder.getFileHandle("a"))
       .then(() => false, ({ name }: Error) => name === "NotFoundError");
   return Object.assign(open, { isDeleted });
+}
+
+/**
+ * To clear a site's data, Firefox closes all slots and waits for the worker's end. A request
+ * that is under way then rejects without a reason, or never ends, which only an open slot shows.
+ */
+async function unlessRevoked<Result extends object>(
+  request: Promise<Result>,
+  witness: () => Slot | undefined,
+): Promise<Result> {
+  try {
+    for (;;) {
+      const result = await within(request, REVOCATION_LOOK_MS, undefined);
+      if (result !== undefined) return result;
+      witness()?.getSize();
+    }
+  } catch (error) {
+    throw error ?? new Error("the browser has closed the files");
+  }
 }
 
 async function openWhenFree(handle: unknown): Promise<Slot> {
@@ -48,7 +79,7 @@ async function openWhenFree(handle: unknown): Promise<Slot> {
     try {
       return await file.createSyncAccessHandle();
     } catch (error) {
-      const isBusy = BUSY_ERRORS.includes((error as Error).name);
+      const isBusy = BUSY_ERRORS.includes((error as Error)?.name);
       if (!isBusy || tries === BUSY_TRIES) throw error;
       await sleep(BUSY_MS);
     }
