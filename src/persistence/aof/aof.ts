@@ -425,14 +425,18 @@ export class Aof {
     return true;
   }
 
+  /** Whether a restart would find all files of the log. If not, it takes no more writes. */
+  checkFiles(): boolean {
+    if (this.#target !== "listed" || !this.directory.lacksFiles) return true;
+    this.writer.noteUnlinked();
+    return false;
+  }
+
   #beginRewrite(): boolean {
     const { log, clock, watermark } = this.#parts;
     assert(watermark.state !== "unloaded", "a rewrite before loading");
     // The next file would take writes, but a restart could not load what precedes them.
-    if (this.#target === "listed" && this.directory.lacksFiles) {
-      this.writer.noteUnlinked();
-      return false;
-    }
+    if (!this.checkFiles()) return false;
     try {
       if (this.isOn) this.directory.make(true);
       else this.directory.claim();

@@ -230,13 +230,13 @@ export class LogControl {
 
   /** The writer watches only its own file. After writes, this looks for the others. */
   #checkFiles(): void {
-    const { aof: { directory, isOn, isRewriting, writer } } = this.#parts;
-    if (!isOn || isRewriting || writer.head === this.#checkedHead) return;
+    const { aof } = this.#parts;
+    if (aof.isRewriting || aof.writer.head === this.#checkedHead) return;
     const nowMs = this.#parts.clock.monotonicMs();
     if (nowMs - this.#checkedMs < FILE_CHECK_MS) return;
     this.#checkedMs = nowMs;
-    this.#checkedHead = writer.head;
-    if (directory.lacksFiles) writer.noteUnlinked();
+    this.#checkedHead = aof.writer.head;
+    aof.checkFiles();
   }
 
   cron(): void {
