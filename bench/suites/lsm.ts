@@ -26,6 +26,9 @@ import { type RowFigures, scenario } from "../runner/rounds.ts";
 const CONNECTIONS = 16;
 const DEVICE_CONNECTIONS = 50;
 const MAXMEMORY_MIB_MIN = 32;
+/** From the device: 300 collections, of about nine times this memory. */
+const DEVICE_MAXMEMORY_MIB = 64;
+const DEVICE_DATA_MIB = 572;
 const ELEMENTS = 20_000;
 const ELEMENT_BYTES = 100;
 const AMPLE_MIB = 2048;
@@ -308,9 +311,9 @@ const ON_DEVICE: Suite = workloadSuite(
   "the LSM engine beside Kvrocks, with the files out of the page cache; needs fio",
   ["kvrocks"],
   (run) => {
-    const lineup = besideKvrocks(MAXMEMORY_MIB_MIN, onDevice);
+    const lineup = besideKvrocks(DEVICE_MAXMEMORY_MIB, onDevice);
     const collections: Workload[] = collectionWorkloads(
-      run.scaled(320),
+      run.scaled(DEVICE_DATA_MIB),
       lineup,
       "",
     )
@@ -324,7 +327,7 @@ const ON_DEVICE: Suite = workloadSuite(
         0,
         ...agedWorkloads(collections),
       ),
-      ...jsonWorkloads(run.scaled(320), lineup),
+      ...jsonWorkloads(run.scaled(DEVICE_DATA_MIB), lineup),
     ].flatMap(withPartlyWarm).map((workload) => ({
       ...workload,
       connections: DEVICE_CONNECTIONS,
