@@ -13,6 +13,7 @@ typedef unsigned char u8;
 typedef struct {
   u8 log[LOG_MAX], length, committed, written, synced;
   u8 isLocked;               // the leader holds the transaction's lock in its memory
+  u8 isQueued;               // its request waits for that lock
   u8 request;                // from the coordinator, in flight
   u8 reply, replyAt;         // to the coordinator, and the length of the log that it waits for
   u8 vote;                   // what the coordinator has heard
@@ -46,7 +47,7 @@ static enum { NEVER, KILL, POWER } crashes = NEVER;
 
 #define MISTAKES(M) \
   M(T1, "other commands do not wait for a lock") \
-  M(T3a, "a shard prepares before the decider is locked") \
+  M(T3a, "a shard prepares before the decider has its request") \
   M(T3b, "a shard that was only read votes before the others are locked") \
   M(T4, "a shard that was only read does not vote") \
   M(T5a, "a shard votes before its record is committed") \
@@ -92,7 +93,7 @@ static void apply(Shard *y, int entry) {
 }
 static void finish(Shard *y, bool isCommit) {
   if (isPrepared(y)) { if (isCommit) apply(y, COMMITTED); else append(y, ABORTED); }
-  y->isLocked = false;
+  y->isLocked = y->isQueued = false;
 }
 static void leave(State *t, int told, int request) {
   t->phase = GONE; t->told = told;
@@ -118,7 +119,7 @@ static void coordinate(const State *s) {
   }
   // A request that locks, executes and votes at once is this step right behind the execution.
   if (s->phase == LOCKING) EACH(n) {
-    bool mayVote = IS_READER(n) ? !KEPT(T3b) : s->shard[D].vote == EXECUTED || !KEPT(T3a);
+    bool mayVote = IS_READER(n) ? !KEPT(T3b) : s->shard[D].request != EXECUTE || !KEPT(T3a);
     if (n == D || s->shard[n].vote != EXECUTED || !mayVote) continue;
     *t = *s; t->shard[n].request = PREPARE; t->shard[n].vote = ASKED;
     step(t, (Step){ FAULT, n }, "the coordinator asks %c for its vote early", NAME(n));
@@ -149,7 +150,7 @@ static void serve(const State *s, int n) {
   step(t, (Step){ FAULT, n }, "a request to %c is lost", NAME(n));
   *t = *s; y->request = NOTHING;
   switch (x->request) {
-  case EXECUTE: y->isLocked = true; y->seen = countIn(x, x->length, WRITE); reply(y, EXECUTED, false); break;
+  case EXECUTE: y->isQueued = true; break;
   case PREPARE:
     if (x->isLocked && IS_READER(n)) y->isLocked = false; else if (x->isLocked) append(y, PREPARED);
     reply(y, x->isLocked ? YES : NO, KEPT(T5a));
@@ -171,7 +172,7 @@ static void recover(const State *s, int n) {       // T7, T8
   }
   if (x->query) {
     *t = *s; y->query = false; y->answer = isDecided(d) ? COMMIT : ABORT; y->answerAt = KEPT(T7c) ? d->length : 0;
-    if (KEPT(T7b)) t->shard[D].isLocked = false;
+    if (KEPT(T7b)) t->shard[D].isLocked = t->shard[D].isQueued = false;
     step(t, (Step){ PROGRESS, n }, "D answers %c: %s", NAME(n), isDecided(d) ? "committed" : "aborted");
   }
   if (x->answer && !x->answerAt) {
@@ -204,7 +205,7 @@ static void failOver(State *t, int n, int length) {
   if (y->written > length) y->written = length;
   if (y->synced > length) y->synced = length;
   if (y->seen > countIn(y, length, WRITE)) y->seen = LOST;
-  y->isLocked = false;
+  y->isLocked = y->isQueued = false;
   if (y->replyAt) y->reply = y->replyAt = 0;
   if (y->doneAt) y->done = y->doneAt = 0;
   if (n == D) EACH(m) {
@@ -221,6 +222,10 @@ static void next(const State *s) {
   EACH(n) {
     const Shard *x = &s->shard[n]; Shard *y = &t->shard[n];
     if (x->request) serve(s, n);
+    if (x->isQueued) {
+      *t = *s; y->isQueued = false; y->isLocked = true; y->seen = countIn(x, x->length, WRITE); reply(y, EXECUTED, false);
+      step(t, (Step){ PROGRESS, n }, "%c gets its lock, and executes", NAME(n));
+    }
     if (n != D && !IS_READER(n)) recover(s, n), confirmed += x->isConfirmed;
     if (x->reply && !x->replyAt) {
       *t = *s; y->reply = NOTHING; if (s->phase != GONE) y->vote = x->reply;
@@ -289,7 +294,7 @@ static void settle(State *t) {
 static bool wanted(const State *s, Step what, int fault) { (void)s; (void)fault; return what.kind == PROGRESS; }
 static bool healed(const State *s, int fault) {
   (void)fault;
-  EACH(n) if (s->shard[n].isLocked || isPrepared(&s->shard[n]) || isDecided(&s->shard[n])) return false;
+  EACH(n) if (s->shard[n].isLocked || s->shard[n].isQueued || isPrepared(&s->shard[n]) || isDecided(&s->shard[n])) return false;
   return true;
 }
 
