@@ -237,4 +237,3 @@ export {
 // The second tier.
 export { TIER_ARENA_PAGES, TIER_PAGE_BYTES } from "./tier/pages";
 export { NOTED_KEYS_MAX } from "./commands/lane_ahead";
-export { PACKED_HEADER_BYTES } from "./resp/packed_frame";

@@ -108,7 +108,6 @@ export {
   frameTrim,
 } from "./resp/frame";
 export { messageAppend, messageEncode } from "./resp/message";
-export { framePack, frameUnpack } from "./resp/packed_frame";
 export { frameLoad, frameRepeats, frameSave, frameSavedBytes, frameSaveTemporary } from "./resp/saved_frame";
 export {
   parse,

@@ -22,9 +22,6 @@ export interface CpuSeconds {
   readonly system: number;
 }
 
-/** While it is on, this thread does not preempt another when it wakes up, but waits for a free core. */
-export type FavorThroughput = (isOn: boolean) => void;
-
 /** Process figures for INFO and MEMORY, all true and read when asked. */
 export interface ProcessFigures {
   /** Bytes V8's heap may grow to; beyond, V8 ends the process. */
@@ -38,7 +35,6 @@ export interface ProcessFigures {
   residentBytes(): number;
   /** Releases the free pages of libc's heaps, where that is possible. */
   readonly trimMalloc?: (() => void) | undefined;
-  readonly favorThroughput?: FavorThroughput | undefined;
   cpuSeconds(): {
     user: number;
     system: number;

@@ -43,9 +43,3 @@ export class TransientMap<Key, Value> {
     this.#boxes.clear();
   }
 }
-
-/** The methods that leave a {@linkcode TransientMap} unchanged. */
-export type ReadonlyTransientMap<Key, Value> = Omit<
-  TransientMap<Key, Value>,
-  "set" | "take" | "clear"
->;

@@ -5,7 +5,6 @@ import { earlyThreads } from "../platform/deno/early_threads.ts";
 import {
   deviceCalls,
   directWrite,
-  favorThroughput,
   monotonicMs,
   releasePages,
   socketCalls,
@@ -26,7 +25,7 @@ export async function main(): Promise<void> {
   await serve({
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
-    process: new DenoProcess(threadCpuSeconds, trimMalloc, favorThroughput),
+    process: new DenoProcess(threadCpuSeconds, trimMalloc),
     files: new DenoFiles(deviceCalls, directWrite),
     releasePages,
     openReactor: (hasBell) =>

@@ -3,7 +3,6 @@
  * the commands of which shard. It does not change; another takes its place.
  */
 
-import type { NodeMap } from "./pipeline.ts";
 import { type Division, NOBODY } from "./plan.ts";
 
 /** A shard of a cluster. */
@@ -34,35 +33,29 @@ export interface MapSources {
   /** Nodes that have been missing for long. */
   readonly gone: ReadonlySet<string>;
   /** Nodes that are in the in-sync sets of their shards. */
-  readonly inSync?: ReadonlySet<string>;
+  readonly inSync: ReadonlySet<string>;
   /** For each slot that moves key by key, the place of its target in `shards`. */
-  readonly targets?: ReadonlyMap<number, number>;
+  readonly targets: ReadonlyMap<number, number>;
 }
 
 /** Maps slots to shards, and shards to their leaders. */
-export class ClusterMap implements Division, NodeMap {
+export class ClusterMap implements Division {
   readonly own: number;
   readonly shardCount: number;
   /** Slots that some shard has. */
   readonly slotCount: number;
   readonly isAlone: boolean;
   readonly hasOpenSlots: boolean;
-  readonly #targets: ReadonlyMap<number, number> | undefined;
   readonly #shards: readonly MappedShard[];
   readonly #owners: Int16Array;
-  readonly #gone: ReadonlySet<string>;
-  readonly #inSync: ReadonlySet<string> | undefined;
   readonly #places: readonly ShardPlace[];
   readonly #nodes: ReadonlySet<string>;
 
-  constructor(sources: MapSources) {
-    const { self, shards, owners, gone, inSync, targets } = sources;
-    this.#targets = targets;
-    this.hasOpenSlots = (targets?.size ?? 0) > 0;
+  constructor(readonly sources: MapSources) {
+    const { self, shards, owners, gone, targets } = sources;
+    this.hasOpenSlots = targets.size > 0;
     this.#shards = shards;
     this.#owners = owners;
-    this.#gone = gone;
-    this.#inSync = inSync;
     this.own = shards.findIndex(({ leader }) => leader === self);
     this.#places = shards.flatMap(({ id, leader = "" }, index) => {
       const slot = owners.indexOf(index);
@@ -70,11 +63,7 @@ export class ClusterMap implements Division, NodeMap {
       return slot < 0 ? [] : [{ id, slot, distance }];
     });
     this.shardCount = this.#places.length;
-    let slotCount = 0;
-    for (let slot = 0; slot < owners.length; slot++) {
-      if (owners[slot] !== NOBODY) slotCount++;
-    }
-    this.slotCount = slotCount;
+    this.slotCount = owners.filter((owner) => owner !== NOBODY).length;
     this.isAlone = this.#places.every(({ distance }) => distance === 0);
     this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
@@ -83,6 +72,7 @@ export class ClusterMap implements Division, NodeMap {
     return this.#owners[slot];
   }
 
+  /** The node that runs the commands for a slot, if there is one. */
   leaderOf(slot: number): string | undefined {
     const owner = this.#owners[slot];
     return owner === NOBODY ? undefined : this.#shards[owner].leader;
@@ -90,11 +80,9 @@ export class ClusterMap implements Division, NodeMap {
 
   /** The shard to which a slot is moving key by key, or NOBODY. */
   targetOf(slot: number): number {
-    return this.hasOpenSlots ? this.#targets!.get(slot) ?? NOBODY : NOBODY;
-  }
-
-  idOf(shard: number): string {
-    return this.#shards[shard].id;
+    return this.hasOpenSlots
+      ? this.sources.targets.get(slot) ?? NOBODY
+      : NOBODY;
   }
 
   leaderOfShard(shard: number): string | undefined {
@@ -105,12 +93,13 @@ export class ClusterMap implements Division, NodeMap {
     return this.#nodes.has(node);
   }
 
+  /** Whether a node has been missing for long: nobody waits for it. */
   isGone(node: string): boolean {
-    return this.#gone.has(node);
+    return this.sources.gone.has(node);
   }
 
   isInSync(node: string): boolean {
-    return this.#inSync?.has(node) ?? false;
+    return this.sources.inSync.has(node);
   }
 
   /** Nodes that run commands. */

@@ -18,7 +18,8 @@
  * If a refused command has waited for keys, two more words say how it goes on (`WaitRest`).
  */
 
-import { concatenated, fromBytes, toBytes } from "../../base/byte_string.ts";
+import { copyBytes } from "../../base/byte_pool.ts";
+import { fromBytes, toBytes } from "../../base/byte_string.ts";
 import { FLOW_PIECE_BYTES, LINK_MESSAGE_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 
@@ -48,193 +49,145 @@ export function restWords({ leftMs, command }: WaitRest): readonly string[] {
   return [String(leftMs ?? ""), isShort ? fromBytes(command) : ""];
 }
 
-function readRest(
-  [leftMs, command]: readonly string[],
-): WaitRest | undefined {
-  if (leftMs === undefined) return undefined;
-  return {
-    leftMs: leftMs === "" ? undefined : Number(leftMs),
-    command: command ? toBytes(command) : undefined,
-  };
-}
+/** How a session has ended. After `exceeded`, the same commands would end the next one too. */
+export type SessionEnd =
+  /** The next command was not run, nor any behind it. */
+  | { readonly how: "refused"; readonly text: string; readonly rest: WaitRest }
+  /** Nobody knows what was run. */
+  | { readonly how: "lost" | "exceeded" };
 
 /** Receives what comes on a session. */
 export interface SessionUser {
   /** Replies or parts of them, valid during the call. `Session.taken` has to follow. */
   onReplies(bytes: Uint8Array): void;
-  /**
-   * The next command was not run, nor any behind it. The session is over.
-   * @param rest of a command that has waited for keys
-   */
-  onRefused(text: string, rest: WaitRest | undefined): void;
-  /** Only after `sendShare`: its last so many bytes, which are whole commands, were dropped. */
-  onCut?(droppedBytes: number): void;
-  /**
-   * The session is over, and nobody knows what was run.
-   * @param isFinal the same commands would end the next one too
-   */
-  onLost(isFinal?: boolean): void;
+  /** The last so many bytes of a share, which are whole commands, were dropped. */
+  onCut(droppedBytes: number): void;
+  onEnd(end: SessionEnd): void;
 }
+
+/** A part of an array. */
+export interface ByteRange {
+  readonly bytes: Uint8Array;
+  start: number;
+  readonly end: number;
+}
+
+/** Commands are copied together here, since a flow copies what it takes. */
+const staging = new Uint8Array(FLOW_PIECE_BYTES);
 
 /** The forwarding node's end of a flow to a proxy client. */
 export class Session implements FlowEvents {
-  readonly node: string;
   /** Undefined while nobody uses it. */
   user: SessionUser | undefined = undefined;
-  #flow!: Flow;
+  /** To be set before anything else. */
+  flow!: Flow;
+  /** It was told to stop, or that a command was to wait no longer. That would hit its next user. */
+  isSpent = false;
+  isJoined = false;
   #identity: ClientIdentity | undefined = undefined;
-  /** Commands that have not left, the first of them from `#sentBytes` on. */
-  #unsent: Uint8Array[] = [];
+  /** Commands of which the first `#sentBytes` have left. */
+  #unsent: readonly ByteRange[] = [];
   #sentBytes = 0;
-  #isDue = false;
-  #isSpent = false;
-  #isJoined = false;
 
-  constructor(node: string) {
-    this.node = node;
-  }
-
-  /** To be called once, before anything else. */
-  start(flow: Flow): void {
-    this.#flow = flow;
-  }
+  constructor(readonly node: string) {}
 
   get isOver(): boolean {
-    return this.#flow.isEnded;
-  }
-
-  /** It was told to stop, or that a command was to wait no longer. That would hit its next user. */
-  get isSpent(): boolean {
-    return this.#isSpent;
+    return this.flow.isEnded;
   }
 
   /** Speaks for a client from the next command on. */
   become(identity: ClientIdentity): void {
     if (identity === this.#identity) return;
     this.#identity = identity;
-    // Nothing that has not left belongs to another client.
-    this.#flow.note("as", ...identity);
+    this.flow.note("as", ...identity);
   }
 
   /** The next so many bytes are one of `count` shares for which slots are locked there (T13). */
   runUnder(id: string, count: number, byteCount: number): void {
-    this.#flow.note("under", id, String(count), String(byteCount));
-  }
-
-  /** The other node knows the client by something that it has changed itself. */
-  forgetIdentity(): void {
-    this.#identity = undefined;
-  }
-
-  /** Sends a command, together with others of this turn. The bytes must stay as they are. */
-  send(command: Uint8Array): void {
-    this.#join(false);
-    this.#unsent.push(command);
-    if (this.#isDue) return;
-    this.#isDue = true;
-    queueMicrotask(this.#sendAll);
+    this.flow.note("under", id, String(count), String(byteCount));
   }
 
   /**
-   * Sends commands that no others of this turn follow. Returns false if some bytes have to wait,
-   * and must stay as they are.
-   * @param isJoined they are of several clients, and at most one piece of a flow
+   * Sends a share, whose bytes must stay as they are until it is answered.
+   * @param isJoined it may be cut, and is at most one piece of a flow
    */
-  sendShare(commands: Uint8Array, isJoined: boolean): boolean {
-    // A cut does no harm to the share of one client, so that needs no note.
-    this.#join(
-      isJoined || this.#isJoined && commands.length <= FLOW_PIECE_BYTES,
-    );
-    const sent = this.#flow.offer(commands);
-    if (sent === commands.length) return true;
-    this.#unsent.push(commands);
-    this.#sentBytes = sent;
-    return false;
-  }
-
-  #join(isJoined: boolean): void {
-    if (isJoined === this.#isJoined) return;
-    this.#isJoined = isJoined;
-    this.#flow.note("joined", isJoined ? "yes" : "no");
-  }
-
-  readonly #sendAll = (): void => {
-    this.#isDue = false;
-    if (this.#unsent.length > 1) this.#unsent = joined(this.#unsent);
-    while (this.#unsent.length > 0) {
-      const [first] = this.#unsent;
-      const rest = this.#sentBytes === 0
-        ? first
-        : first.subarray(this.#sentBytes);
-      const sent = this.#flow.offer(rest);
-      if (sent < rest.length) {
-        this.#sentBytes += sent;
-        return;
-      }
-      this.#sentBytes = 0;
-      this.#unsent.shift();
+  send(commands: readonly ByteRange[], isJoined: boolean): void {
+    if (isJoined !== this.isJoined) {
+      this.flow.note("joined", isJoined ? "yes" : "no");
     }
-  };
+    this.isJoined = isJoined;
+    this.#unsent = commands;
+    this.#sentBytes = 0;
+    this.onRoom();
+  }
+
+  onRoom(): void {
+    for (;;) {
+      let skipped = this.#sentBytes;
+      let length = 0;
+      for (const { bytes, start, end } of this.#unsent) {
+        const from = Math.min(start + skipped, end);
+        const to = Math.min(end, from + staging.length - length);
+        skipped -= from - start;
+        length = copyBytes(bytes, from, to, staging, length);
+        if (length === staging.length) break;
+      }
+      const sent = this.flow.offer(staging.subarray(0, length));
+      this.#sentBytes += sent;
+      if (sent < length) return;
+      if (length < staging.length) return void (this.#unsent = []);
+    }
+  }
 
   /** So many bytes of replies are in nobody's way any more. */
   taken(byteCount: number): void {
-    this.#flow.taken(byteCount);
+    this.flow.taken(byteCount);
   }
 
   /** Ends the wait of the command that waits for keys there. */
   unblock(how: "timeout" | "error"): void {
-    this.#isSpent = true;
-    this.#flow.note("unblock", how);
+    this.isSpent = true;
+    this.flow.note("unblock", how);
   }
 
   /** Has the other node run nothing more, but send the replies that it has. */
   stop(): void {
-    this.#isSpent = true;
-    this.#flow.note("stop");
+    this.isSpent = true;
+    this.flow.note("stop");
   }
 
   end(): void {
     this.user = undefined;
-    this.#flow.end();
+    this.flow.end();
   }
 
   /** Ends it as if the other node was out of reach. */
   lose(): void {
     const { user } = this;
     this.end();
-    user?.onLost();
+    user?.onEnd({ how: "lost" });
   }
 
-  // ---------------------------------------------------------------- FlowEvents
-
   onData(bytes: Uint8Array): void {
-    if (this.user === undefined) this.#flow.taken(bytes.length);
+    if (this.user === undefined) this.flow.taken(bytes.length);
     else this.user.onReplies(bytes);
   }
 
   onNote([kind, count]: readonly string[]): void {
-    if (kind !== "cut" || !this.#isJoined) return;
-    this.#isJoined = false;
-    this.user?.onCut?.(Number(count));
-  }
-
-  onRoom(): void {
-    this.#sendAll();
+    if (kind !== "cut" || !this.isJoined) return;
+    this.isJoined = false;
+    this.user?.onCut(Number(count));
   }
 
   onEnd(words: readonly string[] | undefined): void {
     const { user } = this;
     this.user = undefined;
-    const [kind, text = "", ...rest] = words ?? [];
-    if (kind === "refused") user?.onRefused(text, readRest(rest));
-    else user?.onLost(kind === "exceeded");
+    const [how, text = "", leftMs, command] = words ?? [];
+    const rest = {
+      leftMs: leftMs ? Number(leftMs) : undefined,
+      command: command ? toBytes(command) : undefined,
+    };
+    if (how === "refused") user?.onEnd({ how, text, rest });
+    else user?.onEnd({ how: how === "exceeded" ? how : "lost" });
   }
-}
-
-/** Short commands are copied together, so that they go as one piece. */
-const JOINED_BYTES_MAX = 16 * 1024;
-
-function joined(commands: readonly Uint8Array[]): Uint8Array[] {
-  const bytes = commands.reduce((sum, { length }) => sum + length, 0);
-  return bytes > JOINED_BYTES_MAX ? [...commands] : [concatenated(commands)];
 }

@@ -16,20 +16,35 @@ interface Pool {
   leastIdle: number;
 }
 
+const newPool = (): Pool => ({ all: new Set(), idle: [], leastIdle: 0 });
+
+/** Lends sessions. */
+export interface SessionSource {
+  /** Undefined while the node is out of reach: see `Sessions.reach`. */
+  take(node: string): Session | undefined;
+  /** Takes a session back on which nothing is under way. */
+  give(session: Session): void;
+}
+
 /** A pool of sessions for each node. */
-export class Sessions {
-  readonly #links: Links;
+export class Sessions implements SessionSource {
   readonly #pools = new Map<string, Pool>();
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(links: Links) {
-    this.#links = links;
-  }
+  constructor(readonly links: Links) {}
 
-  /** A session, which `give` takes back; undefined while the node is out of reach: see `reach`. */
   take(node: string): Session | undefined {
     const pool = this.#poolOf(node);
-    return this.#takeIdle(pool) ?? this.#open(node, pool);
+    while (pool.idle.at(-1)?.isOver) pool.idle.pop();
+    const idle = pool.idle.pop();
+    pool.leastIdle = Math.min(pool.leastIdle, pool.idle.length);
+    if (idle !== undefined) return idle;
+    const session = new Session(node);
+    const flow = this.links.open(node, COMMAND_FLOWS, [], session);
+    if (flow === undefined) return undefined;
+    session.flow = flow;
+    pool.all.add(session);
+    return session;
   }
 
   /** Whether `take` would have a session. */
@@ -40,39 +55,15 @@ export class Sessions {
   }
 
   #poolOf(node: string): Pool {
-    let pool = this.#pools.get(node);
-    if (pool === undefined) {
-      pool = { all: new Set(), idle: [], leastIdle: 0 };
-      this.#pools.set(node, pool);
-      this.#timer ??= setTimeout(this.#trim, TRIM_MS);
-    }
-    return pool;
-  }
-
-  #takeIdle(pool: Pool): Session | undefined {
-    for (;;) {
-      const session = pool.idle.pop();
-      if (session?.isOver) continue;
-      pool.leastIdle = Math.min(pool.leastIdle, pool.idle.length);
-      return session;
-    }
-  }
-
-  #open(node: string, pool: Pool): Session | undefined {
-    const session = new Session(node);
-    const flow = this.#links.open(node, COMMAND_FLOWS, [], session);
-    if (flow === undefined) return undefined;
-    session.start(flow);
-    pool.all.add(session);
-    return session;
+    this.#timer ??= setTimeout(this.#trim, TRIM_MS);
+    return this.#pools.getOrInsertComputed(node, newPool);
   }
 
   /** Resolves when a session can be had. Rejects if there is none for now. */
   reach(node: string): Promise<void> {
-    return this.#links.reach(node);
+    return this.links.reach(node);
   }
 
-  /** Takes a session back on which nothing is under way. */
   give(session: Session): void {
     session.user = undefined;
     if (session.isSpent) session.end();

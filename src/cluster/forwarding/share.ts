@@ -1,6 +1,7 @@
 /**
- * A share: the parts of one or more clients' scatters that one session carries to a node. A
- * proxy client runs them there as one pipeline, and the replies are handed to the parts in turn.
+ * A _part_ is what one client sends to one node at a time, and a _share_ is the parts that one
+ * session carries together. A proxy client runs them there as one pipeline, and the replies are
+ * handed to the parts in turn.
  *
  * Joined parts must not wait for each other. If a command has to wait, or its reply is long,
  * the node _cuts_ the share behind it (session.ts). That command's part keeps the session, and
@@ -8,10 +9,54 @@
  */
 
 import { borrowBytes, copyBytes, returnBytes } from "../../base/byte_pool.ts";
+import { FLOW_PIECE_BYTES } from "../../base/limits.ts";
 import { ReplyError, ReplyScanner } from "../../base/resp/replies.ts";
-import type { Carrier, Chunk, Part } from "./part.ts";
-import type { ClientIdentity, Session, SessionUser } from "./session.ts";
-import type { Sessions } from "./sessions.ts";
+import type {
+  ByteRange,
+  ClientIdentity,
+  Session,
+  SessionEnd,
+  SessionUser,
+} from "./session.ts";
+import type { SessionSource } from "./sessions.ts";
+
+/** The pipeline of a part. */
+export interface PartOwner {
+  readonly isClosed: boolean;
+  identity(): ClientIdentity;
+  /** A part has new replies, or has ended. */
+  merge(): void;
+}
+
+/** Why a part gets no more replies. Behind another part's refusal, its commands were `dropped`. */
+export type PartEnd = SessionEnd | { readonly how: "dropped" | "unreachable" };
+
+/** Commands for one node, and their replies until they are merged. */
+export class Part<Request extends ByteRange = ByteRange> {
+  readonly requests: Request[] = [];
+  byteCount = 0;
+  /** Replies that have not arrived whole. */
+  repliesLeft = 0;
+  /** Borrowed copies of those that have. */
+  readonly segments: ByteRange[] = [];
+  /** Present while replies are to come from it. */
+  share: Share | undefined = undefined;
+  end: PartEnd | undefined = undefined;
+
+  constructor(readonly owner: PartOwner, readonly node: string) {}
+
+  add(request: Request, replyCount: number): void {
+    this.requests.push(request);
+    this.byteCount += request.end - request.start;
+    this.repliesLeft += replyCount;
+  }
+
+  /** The first segment has been merged. */
+  drop(): void {
+    returnBytes(this.segments.shift()!.bytes);
+    if (this.segments.length === 0) this.share?.acknowledge();
+  }
+}
 
 /** The locks of pipelines in one shard (T13). */
 export interface ShareLocks {
@@ -21,13 +66,13 @@ export interface ShareLocks {
 }
 
 /** Sends its parts over one session, and hands each its replies. */
-export class Share implements SessionUser, Carrier {
+export class Share implements SessionUser {
   readonly identity: ClientIdentity;
   byteCount: number;
-  readonly #sessions: Pick<Sessions, "take" | "give">;
+  /** Present while replies are to come. */
+  session: Session | undefined = undefined;
   readonly #parts: Part[];
   #locks: ShareLocks | undefined = undefined;
-  #session: Session | undefined = undefined;
   /** The part whose replies come next. */
   #next = 0;
   readonly #scanner = new ReplyScanner();
@@ -35,8 +80,12 @@ export class Share implements SessionUser, Carrier {
   #owedBytes = 0;
   #isCut = false;
 
-  constructor(sessions: Pick<Sessions, "take" | "give">, first: Part) {
-    this.#sessions = sessions;
+  /** @param isPlain a cut would do its commands no harm */
+  constructor(
+    readonly sessions: SessionSource,
+    first: Part,
+    readonly isPlain: boolean = false,
+  ) {
     this.identity = first.owner.identity();
     this.#parts = [first];
     this.byteCount = first.byteCount;
@@ -47,143 +96,127 @@ export class Share implements SessionUser, Carrier {
     this.byteCount += part.byteCount;
   }
 
-  /** Takes a session. If the node is out of reach, the parts are left to their fallbacks. */
-  connect(locks: ShareLocks | undefined): void {
-    const session = this.#session = this.#sessions.take(this.#parts[0].node);
+  /** Sends the shares for one node. No owner hears anything within this call. */
+  static send(shares: readonly Share[], locks?: ShareLocks): void {
+    // Each says how many run under the locks.
+    for (const share of shares) share.#connect(locks);
+    for (const share of shares) {
+      const parts = share.#parts;
+      const requests: ByteRange[] = [];
+      for (const part of parts) requests.push(...part.requests);
+      const { byteCount, identity, isPlain, session } = share;
+      if (session === undefined) continue;
+      // One client's share saves the note that it is not joined.
+      const mayStay = isPlain && session.isJoined &&
+        byteCount <= FLOW_PIECE_BYTES;
+      session.become(identity);
+      share.#send(requests, byteCount, parts.length > 1 || mayStay);
+    }
+  }
+
+  #connect(locks: ShareLocks | undefined): void {
+    const session = this.session = this.sessions.take(this.#parts[0].node);
     if (session === undefined) {
-      return queueMicrotask(() => this.#end("refused"));
+      return queueMicrotask(() => this.onEnd({ how: "unreachable" }));
     }
     session.user = this;
-    for (const part of this.#parts) part.carrier = this;
+    for (const part of this.#parts) part.share = this;
     this.#locks = locks;
     if (locks !== undefined) locks.count++;
   }
 
-  /** To be called when all shares under the same locks are connected. */
-  send(): void {
-    if (this.#session === undefined) return;
-    this.#session.become(this.identity);
-    const parts = this.#parts;
-    if (parts.length === 1) {
-      return void this.#send(parts[0].bytesFrom(0), false);
-    }
-    const joined = borrowBytes(this.byteCount);
-    let at = 0;
-    for (const { owner, start, byteCount } of parts) {
-      at = copyBytes(owner.bytes, start, start + byteCount, joined, at);
-    }
-    if (this.#send(joined.subarray(0, at), true)) returnBytes(joined);
-  }
-
-  /** Whether the bytes have left. */
-  #send(bytes: Uint8Array, isJoined: boolean): boolean {
-    const session = this.#session!;
+  #send(requests: ByteRange[], byteCount: number, isJoined: boolean): void {
     const locks = this.#locks;
-    if (locks) session.runUnder(locks.id, locks.count, bytes.length);
-    return bytes.length === 0 || session.sendShare(bytes, isJoined);
+    if (locks) this.session!.runUnder(locks.id, locks.count, byteCount);
+    this.session!.send(requests, isJoined);
   }
-
-  // --------------------------------------------------------------- SessionUser
 
   onReplies(bytes: Uint8Array): void {
-    const chunk: Chunk = { bytes, segmentCount: 0, isBorrowed: false };
+    const parts = this.#parts;
     const first = this.#next;
-    let isValid = true;
     try {
-      this.#distribute(chunk);
+      for (let at = 0; at < bytes.length;) at = this.#distribute(bytes, at);
     } catch (error) {
       if (!(error instanceof ReplyError)) throw error;
-      isValid = false;
+      this.session!.lose();
     }
-    const parts = this.#parts;
+    if (this.session !== undefined) this.settle();
     const end = Math.min(this.#next + 1, parts.length);
-    if (isValid) this.#settle();
-    else this.#session!.lose();
     for (let at = first; at < end; at++) parts[at].owner.merge();
-    if (chunk.segmentCount === 0) return;
-    chunk.bytes = borrowBytes(bytes.length);
-    chunk.isBorrowed = true;
-    chunk.bytes.set(bytes);
   }
 
-  #distribute(chunk: Chunk): void {
-    const { bytes, bytes: { length } } = chunk;
-    const parts = this.#parts;
-    let takenBytes = 0;
-    for (let at = 0; at < length;) {
-      if (this.#next === parts.length) {
-        throw new ReplyError("unsolicited reply");
-      }
-      const part = parts[this.#next];
-      const start = at;
-      while (at < length && part.replyCount < part.commandCount) {
-        const end = this.#scanner.scan(bytes, at);
-        at = end < 0 ? length : end;
-        if (end >= 0) part.replyCount++;
-      }
-      part.receive(chunk, start, at);
-      if (this.#next === parts.length - 1) this.#owedBytes += at - start;
-      else takenBytes += at - start;
-      if (part.replyCount < part.commandCount) break;
-      part.carrier = undefined;
-      this.#next++;
+  /** Gives the next part its replies from `start` on, and returns their end. */
+  #distribute(bytes: Uint8Array, start: number): number {
+    const part = this.#parts.at(this.#next);
+    if (part === undefined) throw new ReplyError("unsolicited reply");
+    let at = start;
+    while (at < bytes.length && part.repliesLeft > 0) {
+      const end = this.#scanner.scan(bytes, at);
+      at = end < 0 ? bytes.length : end;
+      if (end >= 0) part.repliesLeft--;
     }
-    this.#session!.taken(takenBytes);
+    if (!part.owner.isClosed) {
+      const copy = borrowBytes(at - start);
+      const end = copyBytes(bytes, start, at, copy, 0);
+      part.segments.push({ bytes: copy, start: 0, end });
+    }
+    if (part === this.#parts.at(-1)) this.#owedBytes += at - start;
+    else this.session!.taken(at - start);
+    if (part.repliesLeft > 0) return at;
+    part.share = undefined;
+    this.#next++;
+    return at;
   }
 
   onCut(droppedBytes: number): void {
     const isValid = droppedBytes >= 0 && droppedBytes <= this.byteCount;
-    if (!isValid) return this.#session!.lose();
+    if (!isValid) return this.session!.lose();
     const parts = this.#parts;
     const alone: Share[] = [];
     let restBytes = droppedBytes;
     while (parts.length > 1 && restBytes >= parts.at(-1)!.byteCount) {
       const part = parts.pop()!;
       restBytes -= part.byteCount;
-      part.carrier = undefined;
-      if (!part.owner.isClosed) alone.push(new Share(this.#sessions, part));
+      part.share = undefined;
+      if (!part.owner.isClosed) alone.push(new Share(this.sessions, part));
     }
-    const last = parts.at(-1)!;
-    if (last.owner.isClosed) restBytes = 0;
+    const { owner, requests } = parts.at(-1)!;
+    if (owner.isClosed) restBytes = 0;
+    let leftBytes = restBytes;
+    const lastRun = requests.findLastIndex(({ start, end }) =>
+      (leftBytes -= end - start) < 0
+    );
     this.#isCut = true;
-    for (const share of alone.reverse()) share.connect(this.#locks);
     // The rest counts as a share even if it is empty, since the node keeps the locks for it.
     if (this.#locks !== undefined) this.#locks.count++;
-    for (const share of alone) share.send();
-    this.#send(last.bytesFrom(last.byteCount - restBytes), false);
-    this.#settle();
+    Share.send(alone.reverse(), this.#locks);
+    this.#send(requests.slice(lastRun + 1), restBytes, false);
+    this.settle();
   }
 
-  onRefused(): void {
-    this.#end("refused");
-  }
-
-  onLost(): void {
-    this.#end("lost");
-  }
-
-  #end(how: "refused" | "lost"): void {
+  onEnd(end: PartEnd): void {
     const unanswered = this.#parts.slice(this.#next);
-    this.#session = undefined;
+    this.session = undefined;
     for (const part of unanswered) {
-      part.carrier = undefined;
-      part.end = how;
+      const isBehind = end.how === "refused" && part !== unanswered[0];
+      part.share = undefined;
+      part.end = isBehind ? { how: "dropped" } : end;
     }
     for (const { owner } of unanswered) owner.merge();
   }
 
   /** Gives the session up if nobody waits for it, or stops it for a client that is gone. */
-  #settle(): void {
-    const session = this.#session!;
+  settle(): void {
+    const session = this.session!;
     const parts = this.#parts;
-    const last = parts[parts.length - 1];
+    const last = parts.at(-1)!;
     if (this.#next === parts.length) {
-      this.#pay();
-      this.#session = undefined;
-      this.#sessions.give(session);
+      this.acknowledge();
+      this.session = undefined;
+      this.sessions.give(session);
     } else if (!last.owner.isClosed) return;
     else if (this.#next === parts.length - 1) {
-      this.#session = last.carrier = undefined;
+      this.session = last.share = undefined;
       session.end();
     } else if (this.#isCut) {
       // Its remaining commands could overwrite those of the client's next connection.
@@ -192,22 +225,9 @@ export class Share implements SessionUser, Carrier {
     }
   }
 
-  #pay(): void {
-    this.#session!.taken(this.#owedBytes);
+  /** Lets the node send further replies. */
+  acknowledge(): void {
+    this.session!.taken(this.#owedBytes);
     this.#owedBytes = 0;
-  }
-
-  // ------------------------------------------------------------------- Carrier
-
-  onDrained(): void {
-    if (this.#owedBytes > 0) this.#pay();
-  }
-
-  onClosed(): void {
-    this.#settle();
-  }
-
-  renewIdentity(identity: ClientIdentity): void {
-    this.#session!.become(identity);
   }
 }

@@ -7,92 +7,58 @@ import { concatenated } from "../../base/byte_string.ts";
 import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
 import { OutcomeUnknown } from "../transactions/errors.ts";
+import { NO_ROOM, type ReplyClaim } from "./copy_budget.ts";
 import { errorReply } from "./joined_replies.ts";
-import {
-  type ForwardedRequest,
-  Pipeline,
-  type PipelineParts,
-} from "./pipeline.ts";
-import { type CopyBudget, NO_ROOM, ReplyClaim } from "./copy_budget.ts";
-
-/** The way of one client's commands to other nodes: a pipeline's dependencies without its callbacks. */
-export type Upstream = Omit<
-  PipelineParts,
-  "whenRoom" | "onIdle" | "onLost"
->;
+import { ForwardedRequest, Pipeline, type Upstream } from "./pipeline.ts";
 
 const TOO_LONG = "ERR The replies of the shards are too large to merge";
 
 /** Runs commands at other nodes for one client, and buffers each reply. */
 export class Subrequests {
-  readonly #parts: Upstream;
-  readonly #isRepeatable: boolean;
   readonly #pipelines = new Set<Pipeline>();
-  readonly #claim: ReplyClaim;
   #gatheredBytes = 0;
 
-  constructor(parts: Upstream, isRepeatable: boolean, room: CopyBudget) {
-    this.#claim = new ReplyClaim(room);
-    this.#parts = parts;
-    this.#isRepeatable = isRepeatable;
-  }
+  constructor(
+    readonly upstream: Upstream,
+    readonly isRepeatable: boolean,
+    readonly claim: ReplyClaim,
+  ) {}
 
   /**
    * Runs a command at a node, or where a slot is. Resolves to its reply, which is an
    * error if nobody has run it. Rejects with {@linkcode OutcomeUnknown}.
    */
-  run(
-    target: ForwardedRequest["target"],
-    command: readonly Part[],
-  ): Promise<Uint8Array> {
-    return new Promise((resolve, reject) => {
-      const pieces: Uint8Array[] = [];
-      const end = (reply: Uint8Array) => {
-        this.#remove(pipeline);
-        resolve(reply);
-      };
-      const pipeline = new Pipeline({
-        ...this.#parts,
-        whenRoom: () => undefined,
-        onIdle: () => {},
-        onLost: () => {
-          this.#remove(pipeline);
-          reject(new OutcomeUnknown());
-        },
-      });
-      this.#pipelines.add(pipeline);
-      pipeline.add({
-        bytes: frameOf(command),
-        target,
-        replyCount: 1,
-        isRepeatable: this.#isRepeatable,
-        sink: {
-          take: (bytes, isComplete) => {
-            this.#gatheredBytes += bytes.length;
-            const isTooLong = this.#gatheredBytes > GATHERED_BYTES_MAX;
-            if (isTooLong || this.#claim.take(bytes.length) !== "granted") {
-              pipeline.close();
-              end(errorReply(isTooLong ? TOO_LONG : NO_ROOM));
-              return;
-            }
-            pieces.push(bytes.slice());
-            if (isComplete) end(concatenated(pieces));
-          },
-          refuse: (text) => end(errorReply(text)),
-        },
-      });
+  run(target: number | string, command: readonly Part[]): Promise<Uint8Array> {
+    const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
+    const onLost = (): void => reject(new OutcomeUnknown());
+    const pipeline = new Pipeline(this.upstream, { onLost });
+    const pieces: Uint8Array[] = [];
+    const sink = (bytes: Uint8Array, isComplete: boolean): void => {
+      this.#gatheredBytes += bytes.length;
+      const isTooLong = this.#gatheredBytes > GATHERED_BYTES_MAX;
+      if (isTooLong || this.claim.take(bytes.length) !== "granted") {
+        pipeline.close();
+        return resolve(errorReply(isTooLong ? TOO_LONG : NO_ROOM));
+      }
+      pieces.push(bytes.slice());
+      if (isComplete) resolve(concatenated(pieces));
+    };
+    this.#pipelines.add(pipeline);
+    pipeline.add(
+      new ForwardedRequest(frameOf(command), target, this.isRepeatable, {
+        sink,
+      }),
+    );
+    return promise.finally(() => {
+      this.#pipelines.delete(pipeline);
+      if (this.#pipelines.size === 0) this.claim.release();
     });
-  }
-
-  #remove(pipeline: Pipeline): void {
-    this.#pipelines.delete(pipeline);
-    if (this.#pipelines.size === 0) this.#claim.release();
   }
 
   /** Nobody waits for the replies any more. */
   close(): void {
     for (const pipeline of this.#pipelines) pipeline.close();
     this.#pipelines.clear();
-    this.#claim.release();
+    this.claim.release();
   }
 }

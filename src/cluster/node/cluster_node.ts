@@ -298,7 +298,6 @@ export class ClusterNode implements LocalNode, Sharding {
     this.catalog.resume();
     this.code.cron();
     this.sentinel.cron();
-    this.transactions.cron();
     this.#updateSharedPort();
   }
 

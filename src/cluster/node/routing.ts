@@ -29,7 +29,7 @@ import {
   followsPatterns,
   scriptScopeRefusal,
 } from "../forwarding/node/script_scope.ts";
-import { isWatchCheck } from "../forwarding/watches.ts";
+import { isWatchCheck } from "../forwarding/node/remote_watches.ts";
 import { SlotHolds } from "../slot_migration/node/slot_holds.ts";
 import type { Traits } from "../../framework/traits.ts";
 import type { Server } from "../../server/server.ts";

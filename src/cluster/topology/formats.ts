@@ -30,7 +30,7 @@ export const FORMATS = {
   /** The store's keys, and the log of a `file:` store. */
   store: 1,
   /** The messages and records of cross-shard transactions. */
-  transactions: 3,
+  transactions: 4,
 } as const;
 
 /** One of the formats that this release knows. */

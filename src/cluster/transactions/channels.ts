@@ -1,60 +1,43 @@
 /** A node's channels to participants: one for each node, shared by all transactions. */
 
 import { TransientMap } from "../../base/transient_map.ts";
-import type { Links } from "../bus/links.ts";
+import { NO_ROOM, type ReplyClaim } from "../forwarding/copy_budget.ts";
 import {
   type ControlRequest,
   type Numbered,
-  REPLY,
   type Reply,
-  REQUEST,
+  replyOf,
   type Request,
-  statusReply,
 } from "./messages.ts";
-import { TRANSACTION_FLOWS, Wire, type WireEvents } from "./wire.ts";
-import { NO_ROOM, type ReplyClaim } from "../forwarding/copy_budget.ts";
+import type { Port, WireEvents } from "./wire.ts";
 
 /** Takes a reply; undefined if the channel was lost before it came. */
-export type ReplyCallback = (reply: Reply | undefined) => void;
-
-/** One end of a connection that delivers messages in order. */
-export interface Port<Message> {
-  /** @param onSent is called when it takes no more memory here */
-  send(message: Numbered<Message>, onSent?: () => void): void;
-  close(): void;
-}
+type ReplyCallback = (reply: Reply | undefined) => void;
 
 /** Dependencies of {@linkcode Channels}. */
 export interface ChannelsParts {
-  readonly self: () => string;
-  readonly links: Pick<Links, "open" | "reach">;
-  /** Connects to this node's own participant, without encoding. */
-  connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request>;
-  /** A new mark of this node's own participant. */
-  newMark(): number;
-  hasRoom(bytes: number): boolean;
-  onWake(waiter: string, channel: Channel, key?: string, step?: string): void;
+  /** Undefined while there is no link to the channel's node, which is then being made. */
+  connect(channel: Channel): Port<Request> | undefined;
+  /** A new mark, if the node is this one. */
+  ownMark(node: string): number | undefined;
+  /** A participant has sent something that answers no request. */
+  onNotice(channel: Channel, notice: Reply): void;
   onLost(channel: Channel): void;
 }
 
 /** Requests to one participant. Its locks and waiters end with the channel (T1). */
 export class Channel implements WireEvents<Numbered<Reply>> {
-  readonly node: string;
   isLost = false;
   /** The participant's latest mark (T12). All slots have changed since 0. */
   mark = 0;
   port!: Port<Request>;
-  readonly #parts: ChannelsParts;
   readonly #asked = new TransientMap<
     number,
     { readonly take: ReplyCallback; readonly claim: ReplyClaim | undefined }
   >();
   #lastNumber = 0;
 
-  constructor(parts: ChannelsParts, node: string) {
-    this.#parts = parts;
-    this.node = node;
-  }
+  constructor(readonly parts: ChannelsParts, readonly node: string) {}
 
   /**
    * Sends a request. `take` is called once, and never within this call.
@@ -67,6 +50,17 @@ export class Channel implements WireEvents<Numbered<Reply>> {
     this.port.send({ number, message });
   }
 
+  /** Resolves to the status of the reply; undefined if the channel is lost. */
+  control(
+    kind: ControlRequest["kind"],
+    id: string,
+    anchors: readonly number[] = [],
+  ): Promise<Reply["status"] | undefined> {
+    return new Promise((resolve) =>
+      this.ask({ kind, id, anchors }, (reply) => resolve(reply?.status))
+    );
+  }
+
   /** Sends a request that has no reply. */
   tell(kind: ControlRequest["kind"], id: string): void {
     if (this.isLost) return;
@@ -74,11 +68,8 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   }
 
   onMessage({ number, message }: Numbered<Reply>): void {
-    if (message.status === "wake") {
-      const [key, step] = message.results;
-      return this.#parts.onWake(message.text, this, key?.reply, step?.reply);
-    }
-    this.mark = Math.max(this.mark, message.seen?.mark ?? 0);
+    if (number === 0) return this.parts.onNotice(this, message);
+    this.mark = Math.max(this.mark, message.mark);
     this.#asked.take(number)?.take(message);
   }
 
@@ -86,7 +77,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
     const verdict = this.#asked.get(number)?.claim?.take(bytes) ?? "granted";
     if (verdict === "granted") return undefined;
     const status = verdict === "later" ? "retry" : "failed";
-    return { number, message: statusReply(status, NO_ROOM) };
+    return { number, message: replyOf(status, { text: NO_ROOM }) };
   }
 
   onEnd(): void {
@@ -95,31 +86,22 @@ export class Channel implements WireEvents<Numbered<Reply>> {
     const asked = this.#asked.values();
     this.#asked.clear();
     for (const { take } of asked) take(undefined);
-    this.#parts.onLost(this);
-  }
-
-  hasRoom(bytes: number): boolean {
-    return this.#parts.hasRoom(bytes);
+    this.parts.onLost(this);
   }
 }
 
 /** Opens channels on demand, and replaces those that are lost. */
 export class Channels {
-  readonly #parts: ChannelsParts;
   readonly #channels = new Map<string, Channel>();
 
-  constructor(parts: ChannelsParts) {
-    this.#parts = parts;
-  }
+  constructor(readonly parts: ChannelsParts) {}
 
-  /** The channel to a node; undefined while there is no link, which is then being made. */
+  /** The channel to a node; undefined while there is no link. */
   to(node: string): Channel | undefined {
     const known = this.#channels.get(node);
-    if (known !== undefined && !known.isLost) return known;
-    const channel = new Channel(this.#parts, node);
-    const port = node === this.#parts.self()
-      ? this.#parts.connectLocally(channel)
-      : this.#open(channel);
+    if (known?.isLost === false) return known;
+    const channel = new Channel(this.parts, node);
+    const port = this.parts.connect(channel);
     if (port === undefined) return undefined;
     channel.port = port;
     this.#channels.set(node, channel);
@@ -128,25 +110,11 @@ export class Channels {
 
   /** The marks that are known now, for a read that begins (T12c). */
   marks(): ReadonlyMap<Channel, number> {
-    const { self, newMark } = this.#parts;
     const marks = new Map<Channel, number>();
     for (const [node, channel] of this.#channels) {
-      marks.set(channel, node === self() ? newMark() : channel.mark);
+      marks.set(channel, this.parts.ownMark(node) ?? channel.mark);
     }
     return marks;
-  }
-
-  #open(channel: Channel): Port<Request> | undefined {
-    const { links } = this.#parts;
-    const wire = new Wire(REQUEST, REPLY, channel);
-    const flow = links.open(channel.node, TRANSACTION_FLOWS, [], wire);
-    if (flow === undefined) {
-      // The caller tries again, and finds out then.
-      links.reach(channel.node).catch(() => {});
-      return undefined;
-    }
-    wire.start(flow);
-    return wire;
   }
 
   /** A node is not expected to answer any more. */

@@ -1,9 +1,7 @@
 /**
  * Codecs that write values as byte strings, and validate what they read. A text is
- * `<length>:<bytes>`, a number `<digits>;`, and a list its length and its items.
+ * `<length>:<bytes>`, a number `<digits>;`, a list its length and its items, and a record its fields.
  */
-
-import { joinIntegers } from "../../base/integer_list.ts";
 
 /** The bytes are not a value of the codec. */
 export class CodecError extends Error {
@@ -11,7 +9,7 @@ export class CodecError extends Error {
 }
 
 /** A position in a byte string. */
-export interface Cursor {
+interface Cursor {
   readonly text: string;
   at: number;
 }
@@ -26,13 +24,11 @@ const ZERO = 0x30;
 const COLON = 0x3a;
 const SEMICOLON = 0x3b;
 const DIGITS_MAX = 16;
-const OUT_OF_RANGE = "a number is out of range";
 
-function readInteger(cursor: Cursor, terminator: number): number {
-  const { text } = cursor;
-  const start = cursor.at;
+function readInteger(cursor: Cursor, terminator: number, max: number): number {
+  const { text, at: start } = cursor;
   let value = 0;
-  for (let at = start; at <= start + DIGITS_MAX; at++) {
+  for (let at = start; at <= start + DIGITS_MAX && value <= max; at++) {
     const code = text.charCodeAt(at);
     if (code === terminator && at > start) {
       cursor.at = at + 1;
@@ -44,49 +40,28 @@ function readInteger(cursor: Cursor, terminator: number): number {
   throw new CodecError("invalid number");
 }
 
-/** A length that the rest of the text has room for. */
-function readLength(cursor: Cursor, terminator: number): number {
-  const length = readInteger(cursor, terminator);
-  if (length <= cursor.text.length - cursor.at) return length;
-  throw new CodecError("invalid length");
-}
-
 /** A byte string. */
 export const text: Codec<string> = {
   write: (value) => `${value.length}:${value}`,
   read: (cursor) => {
-    const length = readLength(cursor, COLON);
+    const length = readInteger(cursor, COLON, cursor.text.length);
     return cursor.text.slice(cursor.at, cursor.at += length);
   },
 };
 
-/** Passes over so many byte strings. */
-export function skipTexts(cursor: Cursor, count: number): void {
-  for (let left = count; left > 0; left--) {
-    const length = readLength(cursor, COLON);
-    cursor.at += length;
-  }
-}
+/** A safe integer from 0 on. */
+export const count: Codec<number> = {
+  write: (value) => `${value};`,
+  read: (cursor) => readInteger(cursor, SEMICOLON, Number.MAX_SAFE_INTEGER),
+};
 
-/** The number of items with which a list begins. */
-export function readCount(cursor: Cursor): number {
-  return readLength(cursor, SEMICOLON);
-}
-
-/** An integer from `min` to `max`. */
-export function integer(
-  min = 0,
-  max = Number.MAX_SAFE_INTEGER,
-): Codec<number> {
-  return {
-    write: (value) => `${value};`,
-    read: (cursor) => {
-      const value = readInteger(cursor, SEMICOLON);
-      if (value >= min && value <= max) return value;
-      throw new CodecError(OUT_OF_RANGE);
-    },
-  };
-}
+/** A slot, as two bytes of seven bits. Decimal digits would cost a batch more than its commands. */
+export const slot: Codec<number> = {
+  write: (value) => String.fromCharCode(value >> 7, value & 0x7f),
+  read: (cursor) =>
+    (cursor.text.charCodeAt(cursor.at++) & 0x7f) << 7 |
+    cursor.text.charCodeAt(cursor.at++) & 0x7f,
+};
 
 /** One of a few values, written as one character from `0` on. */
 export function oneOf<const Value>(...values: readonly Value[]): Codec<Value> {
@@ -117,38 +92,38 @@ export function list<Item>(codec: Codec<Item>): Codec<readonly Item[]> {
       return written;
     },
     read: (cursor) => {
+      const length = readInteger(cursor, SEMICOLON, cursor.text.length);
       const items: Item[] = [];
-      for (let left = readCount(cursor); left > 0; left--) {
-        items.push(codec.read(cursor));
-      }
+      while (items.length < length) items.push(codec.read(cursor));
       return items;
     },
   };
 }
 
-/** `list(integer(0, max))` for long lists. */
-export function integers(max: number): Codec<readonly number[]> {
+/** An object, whose fields are written in the order of their codecs. */
+export function record<Value>(
+  codecs: { readonly [Name in keyof Value]-?: Codec<Value[Name]> },
+): Codec<Value> {
+  const names = Object.keys(codecs) as (keyof Value)[];
+  const fields = names.map((name) => codecs[name]);
   return {
-    write: (values) =>
-      values.length === 0
-        ? "0;"
-        : `${values.length};${joinIntegers(values, ";")};`,
+    write: (value) => {
+      let written = "";
+      names.forEach((name, at) => written += fields[at].write(value[name]));
+      return written;
+    },
     read: (cursor) => {
-      const values: number[] = [];
-      for (let left = readCount(cursor); left > 0; left--) {
-        const value = readInteger(cursor, SEMICOLON);
-        if (value > max) throw new CodecError(OUT_OF_RANGE);
-        values.push(value | 0);
-      }
-      return values;
+      const value = { ...codecs } as Value;
+      names.forEach((name, at) => value[name] = fields[at].read(cursor));
+      return value;
     },
   };
 }
 
-/** The value that `read` finds in a whole text. */
+/** The value of a whole text. */
 export function decode<Value>(codec: Codec<Value>, text: string): Value {
   const cursor = { text, at: 0 };
   const value = codec.read(cursor);
-  if (cursor.at !== text.length) throw new CodecError("trailing bytes");
+  if (cursor.at !== text.length) throw new CodecError("invalid length");
   return value;
 }

@@ -4,35 +4,28 @@ import type { Clock } from "../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../base/limits.ts";
 import { sleep } from "../../base/sleep.ts";
 import type { ClusterMap } from "../forwarding/cluster_map.ts";
-import { RETRY_TIMEOUT_MS } from "../forwarding/unavailable.ts";
+import {
+  type CopyBudget,
+  NO_ROOM,
+  ReplyClaim,
+} from "../forwarding/copy_budget.ts";
+import { RETRY_TIMEOUT_MS, UNREACHABLE } from "../forwarding/unavailable.ts";
 import type { Channels } from "./channels.ts";
-import type { Contention } from "./contention.ts";
 import {
   BLOCKED,
+  CANCELLED,
   HAS_WAITER,
   OutcomeUnknown,
   Refusal,
   Retry,
   TOO_SLOW,
 } from "./errors.ts";
-import type { GatheringParts } from "./gathering.ts";
 import type { Author, RunKind } from "./messages.ts";
-import {
-  NeededLocks,
-  Transaction,
-  type TransactionWaiter,
-} from "./transaction.ts";
-import {
-  type CopyBudget,
-  NO_ROOM,
-  ReplyClaim,
-} from "../forwarding/copy_budget.ts";
-import { BATCHED, URGENT } from "./waiters.ts";
+import { Transaction } from "./transaction.ts";
+import type { Waiter } from "./waiters.ts";
 
 const RETRY_MS_MIN = 2;
 const RETRY_MS_MAX = 100;
-/** A transaction that meets other locks at each attempt then locks everything, and so ends. */
-const CONFLICTS_MAX = 8;
 /** After so long, ordinary commands stop overtaking a transaction that yields to woken clients. */
 const YIELD_MS_MAX = 20;
 /** The pause between its attempts doubles only so often. */
@@ -46,20 +39,17 @@ const BATCH_COMMITS = 8;
 
 /** Dependencies of {@linkcode Coordinator}. */
 export interface CoordinatorParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly clock: Clock;
   readonly channels: Pick<Channels, "to" | "marks">;
-  readonly gathering: GatheringParts;
   readonly copyBudget: CopyBudget;
   /** Unique among the processes of a cluster. */
   readonly idPrefix: string;
-  self(): string;
   map(): ClusterMap;
+  newStamp(): number;
 }
 
-/** One client's transaction, over all its attempts. */
+/** One client's transaction, or one batch, over all its attempts. */
 export class Job {
-  readonly kind: RunKind;
-  readonly waiter: TransactionWaiter | undefined;
   author: Author | undefined = undefined;
   attempt: Transaction | undefined = undefined;
   untilMs = 0;
@@ -70,20 +60,9 @@ export class Job {
   failsFast = false;
   /** Its replies are known to be long, so it runs after the others of which that is known. */
   isLong = false;
-  /** That of its kind, if it is a batch. */
-  contention: Contention | undefined = undefined;
 
-  constructor(kind: RunKind = "run", waiter?: TransactionWaiter) {
-    this.kind = kind;
-    this.waiter = waiter;
-  }
-
-  /** Tells participants how to treat it beside blocked clients. */
-  get idSuffix(): string {
-    const isUrgent = this.waiter?.hasTurn ?? this.waitedMs > YIELD_MS_MAX;
-    return (this.failsFast && this.kind === "run" ? BATCHED : "") +
-      (isUrgent ? URGENT : "");
-  }
+  /** @param waiter the client, if its command may block */
+  constructor(readonly kind: RunKind = "run", readonly waiter?: Waiter) {}
 
   get hasMostlyWaited(): boolean {
     return this.waitedMs > TRANSACTION_MS_MAX / 2;
@@ -96,23 +75,12 @@ export class Job {
   }
 }
 
-export const CANCELLED = "ERR The client has disconnected";
-
-/** Counters for `INFO`. The first two count clients' commands, however they were batched. */
-export interface CoordinatorMetrics {
-  committed: number;
-  failed: number;
-  retried: number;
-}
+type Body<Value> = (transaction: Transaction) => Promise<Value>;
 
 /** Repeats each job's attempts until one commits, fails for good, or runs out of time. */
 export class Coordinator {
-  readonly metrics: CoordinatorMetrics = {
-    committed: 0,
-    failed: 0,
-    retried: 0,
-  };
-  readonly #parts: CoordinatorParts;
+  /** For `INFO`. The first two count clients' commands, however they were batched. */
+  readonly metrics = { committed: 0, failed: 0, retried: 0 };
   readonly #jobs = new Set<Job>();
   #lastId = 0;
   /** Resolves when the next job with long replies may run. */
@@ -121,22 +89,7 @@ export class Coordinator {
   #commitMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(parts: CoordinatorParts) {
-    this.#parts = parts;
-  }
-
-  /** This node's ID. */
-  get node(): string {
-    return this.#parts.self();
-  }
-
-  get gatheringParts(): GatheringParts {
-    return this.#parts.gathering;
-  }
-
-  get map(): ClusterMap {
-    return this.#parts.map();
-  }
+  constructor(readonly parts: CoordinatorParts) {}
 
   /** How long a batch may take before its members run alone. */
   get batchTimeoutMs(): number {
@@ -145,125 +98,143 @@ export class Coordinator {
 
   /** An ID that no other transaction or waiter of the cluster has. */
   newId(): string {
-    return `${this.#parts.idPrefix}-${++this.#lastId}`;
+    return `${this.parts.idPrefix}-${++this.#lastId}`;
   }
 
   /**
    * Runs `body` until an attempt commits, and resolves to its result. Rejects with
    * `Refusal` if nothing has changed, and with `OutcomeUnknown`.
    */
-  run<Value>(
-    job: Job,
-    body: (transaction: Transaction) => Promise<Value>,
-  ): Promise<Value> {
-    return job.isLong ? this.#inTurn(job, body) : this.#attempts(job, body);
+  async run<Value>(job: Job, body: Body<Value>): Promise<Value> {
+    this.#jobs.add(job);
+    this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
+    try {
+      return await (job.isLong
+        ? this.#inTurn(job, body)
+        : this.#attempts(job, body));
+    } finally {
+      this.#jobs.delete(job);
+    }
   }
 
   /** Jobs that each had a part of the memory for their replies would all fail, again and again. */
-  #inTurn<Value>(
-    job: Job,
-    body: (transaction: Transaction) => Promise<Value>,
-  ): Promise<Value> {
-    const { copyBudget } = this.#parts;
+  async #inTurn<Value>(job: Job, body: Body<Value>): Promise<Value> {
     const before = this.#longTurn;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#longTurn = promise;
-    return before.then(() => {
-      // A job that waits for a lock must not block those of other slots.
-      const timer = setInterval(() => {
-        if (copyBudget.replyBytes === 0) resolve();
-      }, LONG_TURN_MS);
-      return this.#attempts(job, body).finally(() =>
-        resolve(clearInterval(timer))
-      );
-    });
+    await before;
+    // A job that waits for a lock must not block those of other slots.
+    const timer = setInterval(() => {
+      if (this.parts.copyBudget.replyBytes === 0) resolve();
+    }, LONG_TURN_MS);
+    return this.#attempts(job, body).finally(() =>
+      resolve(clearInterval(timer))
+    );
   }
 
-  async #attempts<Value>(
-    job: Job,
-    body: (transaction: Transaction) => Promise<Value>,
-  ): Promise<Value> {
-    const { clock, channels } = this.#parts;
-    const needed = new NeededLocks();
-    needed.isContended = job.contention?.expectsConflict() === true;
+  async #attempts<Value>(job: Job, body: Body<Value>): Promise<Value> {
+    const { clock, newStamp } = this.parts;
+    const stamp = newStamp();
     const beganMs = clock.monotonicMs();
     job.untilMs = beganMs + TRANSACTION_MS_MAX;
     job.waitedMs = 0;
-    this.#jobs.add(job);
-    this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
     let retryUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
-      const claim = new ReplyClaim(this.#parts.copyBudget);
-      const attempt = job.attempt = new Transaction({
-        id: (job.waiter?.idPrefix ?? "") + this.newId() + job.idSuffix,
-        kind: job.kind,
-        map: this.#parts.map(),
-        latestMap: this.#parts.map,
-        channels,
-        needed,
-        claim,
-        waiter: job.waiter,
-        author: job.author,
-      });
       try {
-        if (job.isCancelled) throw new Refusal(CANCELLED);
-        if (retries > 0) await attempt.begin();
-        const value = await body(attempt);
-        if (attempt.hasWrites) {
-          const startMs = clock.monotonicMs();
-          await attempt.commit();
-          const tookMs = clock.monotonicMs() - startMs;
-          this.#commitMs = Math.max(tookMs, this.#commitMs * COMMIT_DECAY);
-        } else if (job.kind === "run") await attempt.commit();
-        if (!needed.isContended) job.contention?.note(needed.conflicts > 0);
-        claim.close();
-        this.#end(job);
-        return value;
+        return await this.#attempt(job, stamp, body);
       } catch (error) {
-        claim.close();
-        attempt.abort(error instanceof OutcomeUnknown);
-        const nowMs = clock.monotonicMs();
         if (!(error instanceof Retry)) {
-          this.#end(job);
           const isBlocked = error instanceof Refusal &&
             error.message === TOO_SLOW && job.hasMostlyWaited;
           throw isBlocked ? new Refusal(BLOCKED) : error;
         }
-        if (error.message === NO_ROOM && !job.isLong && !job.failsFast) {
-          this.#end(job);
+        const { isConflict, message } = error;
+        if (message === NO_ROOM && !job.isLong && !job.failsFast) {
           job.isLong = true;
           return this.#inTurn(job, body);
         }
+        const nowMs = clock.monotonicMs();
         // A conflict shows that the shard serves again.
-        if (error.isConflict) retryUntilMs = undefined;
-        else {
-          retryUntilMs ??= job.failsFast ? -Infinity : nowMs + RETRY_TIMEOUT_MS;
-        }
+        if (isConflict) retryUntilMs = undefined;
+        else retryUntilMs ??= job.failsFast ? -1 : nowMs + RETRY_TIMEOUT_MS;
         if (nowMs > Math.min(job.untilMs, retryUntilMs ?? Infinity)) {
-          this.#end(job);
           const isSlow = nowMs > job.untilMs && !job.hasMostlyWaited;
-          throw new Refusal(isSlow ? TOO_SLOW : error.message);
+          throw new Refusal(isSlow ? TOO_SLOW : message);
         }
         job.waitedMs = nowMs - beganMs;
         this.metrics.retried++;
-        if (error.message === HAS_WAITER) {
-          await backOff(Math.min(retries, YIELD_DOUBLINGS_MAX));
-        } else if (!error.isConflict) await backOff(retries);
-        else if (++needed.conflicts >= CONFLICTS_MAX) {
-          needed.whole = "exclusive";
-        }
+        if (isConflict) continue;
+        const doublings = message === HAS_WAITER
+          ? YIELD_DOUBLINGS_MAX
+          : retries;
+        const pauseMs = RETRY_MS_MIN * 2 ** Math.min(retries, doublings);
+        await sleep(Math.min(pauseMs, RETRY_MS_MAX));
       }
     }
   }
 
-  #end(job: Job): void {
-    job.attempt = undefined;
-    this.#jobs.delete(job);
+  async #attempt<Value>(
+    job: Job,
+    stamp: number,
+    body: Body<Value>,
+  ): Promise<Value> {
+    const { channels, clock, copyBudget } = this.parts;
+    const { kind, waiter } = job;
+    const map = this.parts.map();
+    const claim = new ReplyClaim(copyBudget);
+    const attempt = job.attempt = new Transaction(map, {
+      kind,
+      header: {
+        stamp,
+        id: this.newId(),
+        waiter: waiter?.id ?? "",
+        step: waiter?.step ?? "",
+        isUrgent: waiter?.hasTurn ?? job.waitedMs > YIELD_MS_MAX,
+        isBatched: job.failsFast && kind === "run",
+        author: job.author,
+      },
+      claim,
+      marks: kind === "read" ? channels.marks() : undefined,
+      channelTo: (leader = "") => {
+        // A leader that was replaced since this attempt began might never answer.
+        const latest = this.parts.map();
+        const isLeading = leader !== "" &&
+          (latest === map || latest.leaders().includes(leader));
+        const channel = isLeading ? channels.to(leader) : undefined;
+        if (channel === undefined) throw new Retry(UNREACHABLE);
+        waiter?.channels.add(channel);
+        return channel;
+      },
+    });
+    try {
+      if (job.isCancelled) throw new Refusal(CANCELLED);
+      const value = await body(attempt);
+      if (attempt.hasWrites) {
+        const startMs = clock.monotonicMs();
+        await attempt.commit();
+        const tookMs = clock.monotonicMs() - startMs;
+        this.#commitMs = Math.max(tookMs, this.#commitMs * COMMIT_DECAY);
+      } else if (kind === "run") await attempt.commit();
+      return value;
+    } catch (error) {
+      attempt.abort(error instanceof OutcomeUnknown);
+      throw error;
+    } finally {
+      claim.close();
+      job.attempt = undefined;
+    }
+  }
+
+  /** Somebody older waits for a lock of an attempt, which may have ended since. */
+  wound(id: string): void {
+    for (const { attempt } of this.#jobs) {
+      if (attempt?.id === id) attempt.wound();
+    }
   }
 
   /** One timer for all deadlines: most transactions end long before it fires. */
   readonly #sweep = (): void => {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.parts.clock.monotonicMs();
     for (const job of this.#jobs) {
       if (job.attempt?.pollStall()) job.waitedMs += SWEEP_MS;
       if (nowMs > job.untilMs) job.attempt?.expire();
@@ -277,8 +248,4 @@ export class Coordinator {
     clearTimeout(this.#timer);
     for (const job of this.#jobs) job.cancel();
   }
-}
-
-function backOff(retries: number): Promise<void> {
-  return sleep(Math.min(RETRY_MS_MIN * 2 ** retries, RETRY_MS_MAX));
 }

@@ -4,6 +4,7 @@ import {
   TRANSACTION_BYTES_MAX,
   TRANSACTION_MS_MAX,
 } from "../../base/limits.ts";
+import { OutOfMemory } from "../../keyspace/mod.ts";
 
 export const TOO_LARGE =
   `ERR The cross-shard transaction exceeds the limit of ${
@@ -13,6 +14,8 @@ export const TOO_LARGE =
 export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
   TRANSACTION_MS_MAX / 1000
 } seconds and was rolled back`;
+
+export const CANCELLED = "ERR The client has disconnected";
 
 export const NOT_SERVING =
   "CLUSTERDOWN The node that serves the keys is not available";
@@ -33,6 +36,11 @@ export class Retry {
 /** Nothing has changed, and the client gets the message as an error. */
 export class Refusal extends Error {
   override readonly name = "Refusal";
+}
+
+/** Whether nothing has changed, and the client gets an error. */
+export function isFailure(error: unknown): error is Error {
+  return error instanceof Refusal || error instanceof OutOfMemory;
 }
 
 /** A node has not answered a write, or the decider the request to commit (T10). */

@@ -8,6 +8,7 @@
  * The service time grows when processors are scarce, and so do the waits and the batches.
  */
 
+import type { Clock } from "../../base/interfaces.ts";
 import type { SetTimer } from "../../base/platform.ts";
 
 /** A client is eager from this score on. A prompt command adds 1, and a late one takes 2. */
@@ -37,10 +38,8 @@ const DEBT_MS_MAX = 3 * MISS_MS;
 
 /** Dependencies of a {@linkcode Gathering}. */
 export interface GatheringParts {
-  monotonicMs(): number;
+  readonly clock: Pick<Clock, "monotonicMs">;
   readonly setTimer: SetTimer;
-  /** A batch has begun to wait. */
-  onWait(): void;
 }
 
 /** When one client has sent its last command, and how promptly it usually sends the next. */
@@ -89,7 +88,7 @@ export class Gathering {
 
   /** A client's command has joined the next batch. `holds` has to follow. */
   arrive(timing: ClientTiming): void {
-    const nowMs = this.#parts.monotonicMs();
+    const nowMs = this.#parts.clock.monotonicMs();
     const isPrompt = timing.gathering === this && nowMs <= timing.dueMs;
     timing.score = isPrompt
       ? Math.min(timing.score + 1, SCORE_MAX)
@@ -107,7 +106,7 @@ export class Gathering {
   }
 
   noteAnswer(timing: ClientTiming): void {
-    const nowMs = this.#parts.monotonicMs();
+    const nowMs = this.#parts.clock.monotonicMs();
     const serviceMs = Math.min(nowMs - timing.sentMs, SERVICE_MS_MAX);
     this.#serviceMs += WEIGHT * (serviceMs - this.#serviceMs);
     timing.state = "answered";
@@ -125,7 +124,7 @@ export class Gathering {
     const mayWait = !isUrgent && !this.#isUrgent;
     this.#isUrgent = false;
     if (length === 0) return false;
-    const nowMs = this.#parts.monotonicMs();
+    const nowMs = this.#parts.clock.monotonicMs();
     const expected = this.#countExpected(nowMs);
     const isWorthIt = this.#gapMs <= this.#gapMsMax &&
       length + expected >= CLIENTS_MIN &&
@@ -171,14 +170,14 @@ export class Gathering {
 
   #wait(): void {
     this.#hasProgressed = false;
-    this.#parts.onWait();
     this.#cancelTimer = this.#parts.setTimer(this.#onStep, STEP_MS);
   }
 
   readonly #onStep = (): void => {
     if (this.#hasProgressed && ++this.#steps < STEPS_MAX) return this.#wait();
     this.#cancelTimer = undefined;
-    this.#paidMs = Math.max(this.#paidMs, this.#parts.monotonicMs()) + MISS_MS;
+    this.#paidMs = Math.max(this.#paidMs, this.#parts.clock.monotonicMs()) +
+      MISS_MS;
     this.#expected.length = 0;
     this.onDue();
   };

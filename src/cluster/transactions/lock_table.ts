@@ -1,157 +1,75 @@
 /**
- * The slot locks of one shard (T1): shared and exclusive locks of transactions, and one
- * first-in, first-out queue for transactions and for the ordinary commands that wait.
- * An ordinary command holds no lock: it runs in one step when its turn comes.
+ * The slot locks of one shard (T1): shared and exclusive locks of transactions, and one queue for
+ * transactions and for the ordinary commands that wait. An ordinary command holds no lock: it runs
+ * in one step when its turn comes.
+ *
+ * The queue is in the order of age, and whoever joins it wounds the younger transactions in its
+ * way, which then wait nowhere (T2, wound-wait). So nobody waits in a cycle.
  */
 
 import { assert } from "../../base/assert.ts";
 import { defer } from "../../base/defer.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
-import type { LockMode, LockSet } from "./messages.ts";
+import type { Age, LockSet } from "./messages.ts";
 
-const COUNTS = 3;
-const SHARED = 0;
-const EXCLUSIVE = 1;
-/** The locks of either mode that do not pin their slot. */
-const UNPINNING = 2;
+const STAMPS_PER_MS = 100;
 
 /** Counts locks by slot and mode. */
 class LockCounts {
-  /** By slot: SHARED, EXCLUSIVE and UNPINNING side by side, which is one cache miss and not three. */
-  readonly #counts = new Int32Array(SLOT_COUNT * COUNTS);
+  /** The shared and the exclusive locks of a slot are side by side, for one cache miss. */
+  readonly #counts = new Int32Array(2 * SLOT_COUNT);
   /** Locks of any slot, and locks of all slots. */
-  anyShared = 0;
-  anyExclusive = 0;
-  wholeShared = 0;
-  wholeExclusive = 0;
+  readonly #any = { shared: 0, exclusive: 0 };
+  readonly #whole = { shared: 0, exclusive: 0 };
 
-  shared(slot: number): number {
-    return this.#counts[slot * COUNTS + SHARED];
+  add({ shared, exclusive, whole }: LockSet, by: 1 | -1): void {
+    for (const slot of shared) this.#counts[2 * slot] += by;
+    for (const slot of exclusive) this.#counts[2 * slot + 1] += by;
+    this.#any.shared += by * shared.length;
+    this.#any.exclusive += by * exclusive.length;
+    if (whole !== undefined) this.#whole[whole] += by;
+    assert(this.#any.exclusive >= 0, "a lock was released twice");
   }
 
-  exclusive(slot: number): number {
-    return this.#counts[slot * COUNTS + EXCLUSIVE];
-  }
-
-  unpinning(slot: number): number {
-    return this.#counts[slot * COUNTS + UNPINNING];
-  }
-
-  #addTo(
-    slots: readonly number[],
-    mode: number,
-    by: 1 | -1,
-    pins: boolean,
-  ): void {
-    const counts = this.#counts;
-    for (let at = 0; at < slots.length; at++) {
-      const first = slots[at] * COUNTS;
-      counts[first + mode] += by;
-      if (!pins) counts[first + UNPINNING] += by;
-    }
-  }
-
-  add(
-    { shared, exclusive, whole }: LockSet,
-    by: 1 | -1,
-    pins: boolean = true,
-  ): void {
-    this.#addTo(shared, SHARED, by, pins);
-    this.#addTo(exclusive, EXCLUSIVE, by, pins);
-    this.anyShared += by * shared.length;
-    this.anyExclusive += by * exclusive.length;
-    if (whole === "shared") this.wholeShared += by;
-    else if (whole === "exclusive") this.wholeExclusive += by;
+  get isWhole(): boolean {
+    return this.#whole.shared + this.#whole.exclusive > 0;
   }
 
   get isEmpty(): boolean {
-    return this.anyShared + this.anyExclusive + this.wholeShared +
-        this.wholeExclusive === 0;
+    return this.#any.shared + this.#any.exclusive === 0 && !this.isWhole;
   }
 
-  /** Whether any counted lock conflicts with the set, except those that `own` holds. */
-  conflicts({ shared, exclusive, whole }: LockSet, own: HeldLocks): boolean {
+  readonly isWritten = (slot: number): boolean =>
+    this.#counts[2 * slot + 1] + this.#whole.exclusive > 0;
+
+  readonly isLocked = (slot: number): boolean =>
+    this.#counts[2 * slot] + this.#whole.shared > 0 || this.isWritten(slot);
+
+  conflicts({ shared, exclusive, whole }: LockSet): boolean {
     if (this.isEmpty) return false;
-    const wholeShared = this.wholeShared - (own.whole === "shared" ? 1 : 0);
-    const isExclusive = whole === "exclusive" || exclusive.length > 0;
-    const isAny = whole !== undefined || isExclusive || shared.length > 0;
-    if (isAny && this.wholeExclusive > (own.whole === "exclusive" ? 1 : 0)) {
-      return true;
-    }
-    if (isExclusive && wholeShared > 0) return true;
-    if (whole !== undefined && this.anyExclusive > own.exclusive.size) {
-      return true;
-    }
-    if (whole === "exclusive" && this.anyShared > own.shared.size) return true;
-    const isWritten = (slot: number): boolean =>
-      this.exclusive(slot) > (own.exclusive.has(slot) ? 1 : 0);
-    return shared.some(isWritten) ||
-      exclusive.some((slot) =>
-        isWritten(slot) || this.shared(slot) > (own.shared.has(slot) ? 1 : 0)
-      );
+    return whole === "exclusive" ||
+      whole === "shared" && this.#any.exclusive + this.#whole.exclusive > 0 ||
+      shared.some(this.isWritten) || exclusive.some(this.isLocked);
   }
 }
 
-/** Distinct slots. Most transactions have one round, and so never look one up. */
-class SlotSet {
-  #slots: number[] = [];
-  #index: Set<number> | undefined = undefined;
-
-  get slots(): readonly number[] {
-    return this.#slots;
-  }
-
-  get size(): number {
-    return this.#slots.length;
-  }
-
-  has(slot: number): boolean {
-    return this.size > 0 && (this.#index ??= new Set(this.#slots)).has(slot);
-  }
-
-  /** Adds distinct slots, and returns those that are new. */
-  add(slots: readonly number[]): readonly number[] {
-    if (this.size === 0) return this.#slots = slots.slice();
-    const added = slots.filter((slot) => !this.has(slot));
-    for (const slot of added) {
-      this.#index!.add(slot);
-      this.#slots.push(slot);
-    }
-    return added;
-  }
-
-  clear(): void {
-    this.#slots = [];
-    this.#index = undefined;
-  }
+/** A transaction, as the table sees it. */
+export interface LockOwner {
+  readonly header: Age;
+  /** What it has been granted. Only the table changes this. */
+  readonly locks: LockSet[];
+  /** Its keys must neither expire nor be evicted, as a redo log depends on them. */
+  readonly pins: boolean;
+  /** Somebody older waits for one of its locks. */
+  wound(): void;
 }
-
-/** The locks of one transaction. A slot that was upgraded is in both sets. */
-export class HeldLocks {
-  readonly shared: SlotSet = new SlotSet();
-  readonly exclusive: SlotSet = new SlotSet();
-  whole: LockMode | undefined = undefined;
-
-  /** @param pins its keys must neither expire nor be evicted, as a redo log depends on them */
-  constructor(readonly pins: boolean = true) {}
-
-  get isEmpty(): boolean {
-    return this.shared.size + this.exclusive.size === 0 && !this.whole;
-  }
-
-  get set(): LockSet {
-    const { shared, exclusive, whole } = this;
-    return { shared: shared.slots, exclusive: exclusive.slots, whole };
-  }
-}
-
-const NOTHING_HELD = new HeldLocks();
 
 /** A place in the queue. */
 export interface LockWaiter {
+  readonly age: Age;
   readonly locks: LockSet;
-  /** The transaction that gets the locks, which has none yet; undefined for a command. */
-  readonly owner: HeldLocks | undefined;
+  /** The transaction that gets the locks; undefined for a command. */
+  readonly owner: LockOwner | undefined;
   /** Called outside any turn, when the locks are granted or the command may run. */
   proceed(): void;
 }
@@ -159,123 +77,116 @@ export interface LockWaiter {
 /** Hears which slots are locked. */
 export interface LockListener {
   /** The slots may have got their first locks, or lost their last ones; the same for pins if `pins`. */
-  onSlots(slots: readonly number[], pins: boolean): void;
-  /** The same for all slots. */
-  onAllSlots(): void;
+  onChange(locks: LockSet, pins: boolean): void;
   /** Locks have been released, and the queue has moved up. */
   onReleased(): void;
 }
 
+function isOlder(one: Age, other: Age): boolean {
+  return one.stamp === other.stamp
+    ? one.id < other.id
+    : one.stamp < other.stamp;
+}
+
 /** Grants and releases locks, and moves the queue up. */
 export class LockTable {
-  readonly #held = new LockCounts();
-  /** The locks that the queue asks for. */
+  readonly held: LockCounts = new LockCounts();
+  readonly pinned: LockCounts = new LockCounts();
+  /** How often a transaction or a command has had to queue. */
+  waitCount = 0;
+  /** The locks that the queue asks for, and those of the waiter that is joining it. */
   readonly #wanted = new LockCounts();
-  /** Replaced by each pass: `clear` would keep its waiters alive (see `TransientMap`). */
-  #queue = new Set<LockWaiter>();
+  readonly #joining = new LockCounts();
+  readonly #owners: LockOwner[] = [];
+  #queue: LockWaiter[] = [];
   readonly #listener: LockListener;
   #isPassDue = false;
+  #lastStamp = 0;
 
   constructor(listener: LockListener) {
     this.#listener = listener;
   }
 
-  /** Whether any transaction holds a lock. */
-  get isAny(): boolean {
-    return !this.#held.isEmpty;
-  }
-
-  /** Whether a transaction has locked all slots. */
-  get isWhole(): boolean {
-    return this.#held.wholeShared + this.#held.wholeExclusive > 0;
-  }
-
   get waiting(): number {
-    return this.#queue.size;
+    return this.#queue.length;
   }
 
-  isLocked(slot: number): boolean {
-    const held = this.#held;
-    return held.shared(slot) + held.exclusive(slot) > 0 || this.isWhole;
+  /** A hybrid logical clock: later than every stamp that has come here, however wrong the time is. */
+  newStamp(nowMs: number): number {
+    return this.#lastStamp = Math.max(
+      this.#lastStamp + 1,
+      Math.floor(nowMs) * STAMPS_PER_MS,
+    );
   }
 
-  isWritten(slot: number): boolean {
-    return this.#held.exclusive(slot) + this.#held.wholeExclusive > 0;
+  noteStamp(stamp: number): void {
+    this.#lastStamp = Math.max(this.#lastStamp, stamp);
   }
 
-  isPinned(slot: number): boolean {
-    const held = this.#held;
-    return held.shared(slot) + held.exclusive(slot) > held.unpinning(slot) ||
-      this.isWhole;
+  /** Whether any lock but those of `own` conflicts with these. */
+  blocks(locks: LockSet, own?: LockOwner): boolean {
+    const { held } = this;
+    if (!held.conflicts(locks)) return false;
+    for (const set of own?.locks ?? []) held.add(set, -1);
+    const isBlocked = held.conflicts(locks);
+    for (const set of own?.locks ?? []) held.add(set, 1);
+    return isBlocked;
   }
 
-  /** Whether an ordinary command that needs these locks has to wait for any but `own`. */
-  blocks(locks: LockSet, own: HeldLocks = NOTHING_HELD): boolean {
-    return this.#held.conflicts(locks, own);
-  }
-
-  /**
-   * Grants further locks to a transaction, unless another holds one that conflicts. Exclusive
-   * locks overtake the queue. Shared ones do not: overlapping readers would starve a writer.
-   */
-  tryLock(owner: HeldLocks, locks: LockSet): boolean {
-    if (this.#held.conflicts(locks, owner)) return false;
-    const wanted = this.#wanted;
-    const delaysWriter = locks.whole === "shared"
-      ? wanted.anyExclusive > 0
-      : locks.shared.some((slot) => wanted.exclusive(slot) > 0);
-    if (delaysWriter && owner.whole === undefined) return false;
-    this.grant(owner, locks);
-    return true;
-  }
-
-  /** Whether a transaction without locks would not have to queue for these. */
-  isFree(locks: LockSet): boolean {
-    return !this.blocks(locks) && !this.#wanted.conflicts(locks, NOTHING_HELD);
+  /** Whether a transaction would not have to queue for these locks. */
+  isFree(locks: LockSet, owner: LockOwner): boolean {
+    return !this.blocks(locks, owner) && !this.#wanted.conflicts(locks);
   }
 
   /** Grants locks without a check: they are free, or those of a prepared record (T5b). */
-  grant(owner: HeldLocks, { shared, exclusive, whole }: LockSet): void {
-    const added: LockSet = {
-      shared: owner.shared.add(shared),
-      exclusive: owner.exclusive.add(exclusive),
-      whole: owner.whole === "exclusive" ? undefined : whole,
-    };
-    if (added.whole !== undefined) {
-      this.#held.add({ shared: [], exclusive: [], whole: owner.whole }, -1);
-      owner.whole = added.whole;
+  grant(owner: LockOwner, locks: LockSet): void {
+    if (locks.shared.length + locks.exclusive.length === 0 && !locks.whole) {
+      return;
     }
-    this.#held.add(added, 1, owner.pins);
-    this.#tell(owner, added);
+    if (owner.locks.push(locks) === 1) this.#owners.push(owner);
+    this.#count(owner, locks, 1);
   }
 
-  release(owner: HeldLocks): void {
-    const locks = owner.set;
-    owner.shared.clear();
-    owner.exclusive.clear();
-    owner.whole = undefined;
-    this.#held.add(locks, -1, owner.pins);
-    assert(this.#held.anyExclusive >= 0, "a lock was released twice");
-    this.#tell(owner, locks);
+  release(owner: LockOwner): void {
+    if (owner.locks.length > 0) {
+      this.#owners.splice(this.#owners.indexOf(owner), 1);
+    }
+    for (const locks of owner.locks.splice(0)) this.#count(owner, locks, -1);
     this.#schedulePass();
+  }
+
+  #count({ pins }: LockOwner, locks: LockSet, by: 1 | -1): void {
+    this.held.add(locks, by);
+    if (pins) this.pinned.add(locks, by);
+    this.#listener.onChange(locks, pins);
   }
 
   enqueue(waiter: LockWaiter): void {
-    this.#queue.add(waiter);
-    this.#wanted.add(waiter.locks, 1);
+    const { age, locks, owner } = waiter;
+    const before = this.#queue.findLastIndex((one) => !isOlder(age, one.age));
+    this.#queue.splice(before + 1, 0, waiter);
+    this.#wanted.add(locks, 1);
+    this.waitCount++;
+    // Only younger waiters may be in its way.
+    if (!this.blocks(locks, owner)) return this.#schedulePass();
+    const joining = this.#joining;
+    joining.add(locks, 1);
+    for (const holder of this.#owners) {
+      const isInTheWay = isOlder(age, holder.header) &&
+        holder.locks.some((set) => joining.conflicts(set));
+      if (isInTheWay) holder.wound();
+    }
+    joining.add(locks, -1);
   }
 
-  /** Takes a waiter out of the queue, if it is there. */
-  cancel(waiter: LockWaiter): void {
-    if (!this.#queue.delete(waiter)) return;
+  /** Takes a waiter out of the queue; false if it is not there. */
+  cancel(waiter: LockWaiter): boolean {
+    const at = this.#queue.indexOf(waiter);
+    if (at < 0) return false;
+    this.#queue.splice(at, 1);
     this.#wanted.add(waiter.locks, -1);
     this.#schedulePass();
-  }
-
-  #tell({ pins }: HeldLocks, { shared, exclusive, whole }: LockSet): void {
-    if (whole !== undefined) return this.#listener.onAllSlots();
-    this.#listener.onSlots(shared, pins);
-    this.#listener.onSlots(exclusive, pins);
+    return true;
   }
 
   #schedulePass(): void {
@@ -284,25 +195,23 @@ export class LockTable {
     defer(this.#pass);
   }
 
-  /** Lets each waiter proceed that conflicts with no holder and no earlier waiter. */
+  /** Runs each command that no lock blocks, and grants what conflicts with no older waiter either. */
   readonly #pass = (): void => {
     this.#isPassDue = false;
-    if (this.#queue.size === 0) return this.#listener.onReleased();
-    const waiters = [...this.#queue];
-    this.#queue = new Set();
-    for (const { locks } of waiters) this.#wanted.add(locks, -1);
-    const ready: LockWaiter[] = [];
-    for (const waiter of waiters) {
-      const { locks, owner } = waiter;
-      if (owner === undefined ? this.blocks(locks) : !this.isFree(locks)) {
-        this.enqueue(waiter);
-      } else if (owner === undefined) waiter.proceed();
-      else {
-        this.grant(owner, locks);
-        ready.push(waiter);
-      }
+    for (const waiter of this.#queue.filter(({ owner }) => !owner)) {
+      if (!this.blocks(waiter.locks) && this.cancel(waiter)) waiter.proceed();
     }
-    // The queue is whole again, so these may cancel other waiters.
+    const ready: LockWaiter[] = [];
+    for (const { locks } of this.#queue) this.#wanted.add(locks, -1);
+    this.#queue = this.#queue.filter((waiter) => {
+      const { locks, owner } = waiter;
+      if (owner !== undefined && this.isFree(locks, owner)) {
+        this.grant(owner, locks);
+        return !ready.push(waiter);
+      }
+      this.#wanted.add(locks, 1);
+      return true;
+    });
     for (const waiter of ready) waiter.proceed();
     this.#listener.onReleased();
   };

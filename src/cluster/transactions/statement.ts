@@ -25,3 +25,11 @@ export interface Statement {
   /** Only at the coordinator: the slots of its keys, if routing has found them. */
   readonly slots?: readonly number[] | undefined;
 }
+
+/** The bytes that are counted for each argument besides its own. */
+const ARGUMENT_BYTES = 8;
+
+/** The size of a statement, for limits and weights. */
+export function bytesOf({ args }: Statement): number {
+  return args.reduce((sum, { length }) => sum + length + ARGUMENT_BYTES, 0);
+}

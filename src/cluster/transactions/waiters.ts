@@ -8,72 +8,37 @@ import type { Clock } from "../../base/interfaces.ts";
 import { TIMER_MS_MAX } from "../../base/limits.ts";
 import { within } from "../../base/sleep.ts";
 import type { Channel } from "./channels.ts";
-import { ADVANCE, HAS_MORE, WOKE } from "./messages.ts";
-import type { TransactionWaiter } from "./transaction.ts";
+import type { Turn } from "./messages.ts";
 
 /** The longest that a slot is kept for one woken client. */
 export const RESERVATION_MS = 1000;
 
-/** Ends the ID of a woken client's transaction, and of one that has yielded to those for long. */
-export const URGENT = "u";
-/** Stands before that if a transaction has the commands of several clients, or of a pipeline. */
-export const BATCHED = "b";
-
-/** Follows the ID of the step with which the ID of a woken client's transaction begins. */
-const STEP_END = "@";
-
-export function stepOf(transactionId: string): string | undefined {
-  const end = transactionId.indexOf(STEP_END);
-  return end < 0 ? undefined : transactionId.slice(0, end);
-}
-
-export function isUrgent(transactionId: string): boolean {
-  return transactionId.endsWith(URGENT);
-}
-
-export function isBatched(transactionId: string): boolean {
-  return transactionId.endsWith(BATCHED) ||
-    transactionId.endsWith(BATCHED + URGENT);
-}
-
-/** A key at which a waiter has its turn, and the participant that has said so. */
-interface WakeUp {
-  readonly key: string;
-  readonly step: string | undefined;
-  readonly channel: Channel;
-}
+/** A turn, and the participant that has given it. */
+type WakeUp = Turn & { readonly channel: Channel };
 
 /** Why a wait has ended. */
 export type WaitEnd = "woken" | "timeout" | "error";
 
 /** One blocked client. */
-export class Waiter implements TransactionWaiter {
-  readonly id: string;
+export class Waiter {
+  /** Those whose participants may know of it. */
   readonly channels: Set<Channel> = new Set();
   #wakeUps: readonly WakeUp[] = [];
   /** Those that the last attempt has known of. */
   #used: readonly WakeUp[] = [];
-  readonly #clock: Pick<Clock, "monotonicMs">;
   /** The reason to end the wait, if one has come since the last attempt began. */
   #end: WaitEnd | undefined = undefined;
   #resolve: (() => void) | undefined = undefined;
 
-  constructor(id: string, clock: Pick<Clock, "monotonicMs">) {
-    this.id = id;
-    this.#clock = clock;
-  }
+  constructor(readonly id: string, readonly clock: Clock) {}
 
-  note(channel: Channel): void {
-    this.channels.add(channel);
-  }
-
+  /** A slot is reserved for it, so it does not yield to the reservations of others. */
   get hasTurn(): boolean {
     return this.#wakeUps.length > 0;
   }
 
-  get idPrefix(): string {
-    const step = this.#wakeUps[0]?.step;
-    return step ? step + STEP_END : "";
+  get step(): string {
+    return this.#wakeUps.at(0)?.step ?? "";
   }
 
   /** The keys at which it has its turn, for an attempt that is about to look at them. */
@@ -82,11 +47,11 @@ export class Waiter implements TransactionWaiter {
     return this.#used.map(({ key }) => key);
   }
 
-  /** @param key undefined if the participant has forgotten the waiter */
-  wake(channel: Channel, key?: string, step?: string): void {
-    this.#wakeUps = key === undefined
+  /** @param turn undefined if the participant has forgotten the waiter */
+  wake(channel: Channel, turn?: Turn): void {
+    this.#wakeUps = turn === undefined
       ? this.#wakeUps.filter((one) => one.channel !== channel)
-      : [...this.#wakeUps, { key, step, channel }];
+      : [...this.#wakeUps, { ...turn, channel }];
     this.end("woken");
   }
 
@@ -110,19 +75,11 @@ export class Waiter implements TransactionWaiter {
   /** Has the targets serve a level whenever the source says so, until its step is over. */
   async #follow(source: Channel, targets: readonly Channel[]): Promise<void> {
     let hasMore = targets.length > 0;
-    while (await this.#ask(source, hasMore ? [HAS_MORE] : [])) {
-      const levels = targets.map((target) => this.#ask(target, [ADVANCE]));
-      hasMore = (await Promise.all(levels)).includes(true);
+    const { id } = this;
+    while (await source.control(hasMore ? "queue" : "follow", id) === "woke") {
+      const levels = targets.map((target) => target.control("advance", id));
+      hasMore = (await Promise.all(levels)).includes("woke");
     }
-  }
-
-  #ask(channel: Channel, anchors: readonly number[]): Promise<boolean> {
-    return new Promise((resolve) =>
-      channel.ask(
-        { kind: "applied", id: this.id, anchors },
-        (reply) => resolve(reply?.text === WOKE),
-      )
-    );
   }
 
   /** Ends the present or the next wait. Being woken does not undo another reason. */
@@ -137,7 +94,7 @@ export class Waiter implements TransactionWaiter {
     this.#used = [];
     for (const channel of this.channels) channel.tell("rest", this.id);
     for (;;) {
-      const nowMs = this.#clock.monotonicMs();
+      const nowMs = this.clock.monotonicMs();
       const end = this.#end;
       this.#end = undefined;
       if (end === "error") return end;
@@ -147,31 +104,6 @@ export class Waiter implements TransactionWaiter {
       this.#resolve = resolve;
       const leftMs = Math.ceil(Math.min(untilMs, againAtMs) - nowMs);
       await within(promise, Math.min(leftMs, TIMER_MS_MAX), undefined);
-    }
-  }
-}
-
-/** The waiters of a node. */
-export class Waiters {
-  readonly #waiters = new Map<string, Waiter>();
-
-  add(waiter: Waiter): void {
-    this.#waiters.set(waiter.id, waiter);
-  }
-
-  remove({ id, channels }: Waiter): void {
-    this.#waiters.delete(id);
-    for (const channel of channels) channel.tell("unwait", id);
-  }
-
-  wake(id: string, channel: Channel, key?: string, step?: string): void {
-    this.#waiters.get(id)?.wake(channel, key, step);
-  }
-
-  /** The participant behind a lost channel has forgotten its waiters. */
-  noteLost(channel: Channel): void {
-    for (const waiter of this.#waiters.values()) {
-      if (waiter.channels.delete(channel)) waiter.wake(channel);
     }
   }
 }

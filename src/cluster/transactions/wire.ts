@@ -5,6 +5,7 @@ import { latin1FromBytes, writeLatin1 } from "../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
 import type { Flow, FlowEvents } from "../bus/flow.ts";
 import { type Codec, CodecError, decode } from "./codec.ts";
+import type { Numbered } from "./messages.ts";
 
 /** Flows of this kind carry transactions. */
 export const TRANSACTION_FLOWS = "transactions";
@@ -21,23 +22,26 @@ const NUMBER_BYTES_MAX = 17;
 /** Messages become bytes here, piece by piece, since a flow copies what it takes. */
 const staging = new Uint8Array(SHORT_BYTES_MAX);
 
+/** One end of a connection that delivers messages in order. */
+export interface Port<Message> {
+  /** @param onSent is called when it takes no more memory here */
+  send(message: Numbered<Message>, onSent?: () => void): void;
+  close(): void;
+}
+
 /** The user of a {@linkcode Wire}. */
 export interface WireEvents<Message> {
   onMessage(message: Message): void;
   /** Called once, unless the user has closed the wire. */
   onEnd(): void;
-  /** Whether the JavaScript heap has room for so many bytes. */
-  hasRoom(bytes: number): boolean;
   /** A long message with this number begins. If this returns another, the first is skipped. */
   decline?(number: number, bytes: number): Message | undefined;
 }
 
 /** Encodes and decodes the messages of one flow. Anything invalid ends the flow. */
 export class Wire<Sent, Received> implements FlowEvents {
-  readonly #sent: Codec<Sent>;
-  readonly #received: Codec<Received>;
-  readonly #events: WireEvents<Received>;
-  #flow!: Flow;
+  /** To be set before anything else. */
+  flow!: Flow;
   #gathered = "";
   /** Texts that go before it. */
   readonly #unsent: string[] = [];
@@ -48,31 +52,24 @@ export class Wire<Sent, Received> implements FlowEvents {
   #skippedBytes = 0;
   readonly #onSent: (() => void)[] = [];
 
+  /** @param hasRoom whether the JavaScript heap has room for so many bytes */
   constructor(
-    sent: Codec<Sent>,
-    received: Codec<Received>,
-    events: WireEvents<Received>,
-  ) {
-    this.#sent = sent;
-    this.#received = received;
-    this.#events = events;
-  }
-
-  /** To be called once, before anything else. */
-  start(flow: Flow): void {
-    this.#flow = flow;
-  }
+    readonly sent: Codec<Sent>,
+    readonly received: Codec<Received>,
+    readonly events: WireEvents<Received>,
+    readonly hasRoom: (bytes: number) => boolean,
+  ) {}
 
   send(message: Sent, onSent?: () => void): void {
     if (onSent !== undefined) this.#onSent.push(onSent);
-    const text = this.#sent.write(message);
+    const text = this.sent.write(message);
     if (this.#gathered === "") defer(this.#flush);
     this.#gathered += `${text.length}:${text}`;
     if (this.#gathered.length > SHORT_BYTES_MAX) this.#seal();
   }
 
   close(): void {
-    this.#flow.end();
+    this.flow.end();
   }
 
   #seal(): void {
@@ -87,7 +84,7 @@ export class Wire<Sent, Received> implements FlowEvents {
     while (unsent.length > 0) {
       const piece = unsent[0].slice(0, staging.length);
       writeLatin1(piece, staging, 0);
-      const sent = this.#flow.offer(staging.subarray(0, piece.length));
+      const sent = this.flow.offer(staging.subarray(0, piece.length));
       if (sent === unsent[0].length) unsent.shift();
       else unsent[0] = unsent[0].slice(sent);
       if (sent < piece.length) return;
@@ -107,7 +104,7 @@ export class Wire<Sent, Received> implements FlowEvents {
     const text = this.#unread.slice(0, length);
     this.#unread = this.#unread.slice(length);
     this.#neededBytes = -1;
-    return decode(this.#received, text);
+    return decode(this.received, text);
   }
 
   #readHeader(): boolean {
@@ -128,7 +125,7 @@ export class Wire<Sent, Received> implements FlowEvents {
   #admit(): Received | undefined {
     const length = this.#neededBytes;
     const number = Number.parseInt(this.#unread.slice(0, NUMBER_BYTES_MAX));
-    const substitute = this.#events.decline?.(number, length);
+    const substitute = this.events.decline?.(number, length);
     if (substitute !== undefined) {
       this.#skippedBytes = Math.max(0, length - this.#unread.length);
       this.#unread = this.#unread.slice(length);
@@ -136,7 +133,7 @@ export class Wire<Sent, Received> implements FlowEvents {
       return substitute;
     }
     // The pieces, the joined text, and what is made of it.
-    if (this.#events.hasRoom(3 * length)) return undefined;
+    if (this.hasRoom(3 * length)) return undefined;
     throw new CodecError("no memory for a message");
   }
 
@@ -148,28 +145,26 @@ export class Wire<Sent, Received> implements FlowEvents {
     this.#unread += latin1FromBytes(
       skipped > 0 ? bytes.subarray(skipped) : bytes,
     );
-    this.#flow.taken(bytes.length);
-    while (!this.#flow.isEnded) {
+    this.flow.taken(bytes.length);
+    while (!this.flow.isEnded) {
       let message: Received | undefined;
       try {
         message = this.#next();
       } catch (error) {
         if (!(error instanceof CodecError)) throw error;
-        this.#flow.end(error.message);
-        return this.#events.onEnd();
+        this.flow.end(error.message);
+        return this.events.onEnd();
       }
       if (message === undefined) return;
-      this.#events.onMessage(message);
+      this.events.onMessage(message);
     }
   }
-
-  onNote(): void {}
 
   onRoom(): void {
     this.#flush();
   }
 
   onEnd(): void {
-    this.#events.onEnd();
+    this.events.onEnd();
   }
 }

@@ -8,7 +8,7 @@
  */
 
 import type { DirectWrite, ReleasePages } from "../../base/interfaces.ts";
-import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
+import type { CpuSeconds } from "../../base/platform.ts";
 import type { DeviceCalls } from "./_device_file.ts";
 import { DIRECT_READ_SYMBOLS, DirectReads } from "./_direct_reads.ts";
 import { bindPageCache, PAGE_CACHE_SYMBOLS } from "./_page_cache.ts";
@@ -35,11 +35,6 @@ const RUSAGE_THREAD = 1;
 /** The size of `struct rusage` in 32-bit words. */
 const RUSAGE_WORDS = 36;
 
-/** Linux's ordinary scheduling policy, and the same without preemption at a wake-up. */
-const SCHED_OTHER = 0;
-const SCHED_BATCH = 3;
-const THIS_THREAD = 0;
-
 const SYMBOLS = {
   ...SOCKET_SYMBOLS,
   ...PAGE_CACHE_SYMBOLS,
@@ -49,8 +44,6 @@ const SYMBOLS = {
   malloc_trim: { parameters: ["usize"], result: "i32", optional: true },
   clock_gettime: { parameters: ["i32", "pointer"], result: "i32" },
   getrusage: { parameters: ["i32", "buffer"], result: "i32" },
-  sched_getscheduler: { parameters: ["i32"], result: "i32" },
-  sched_setscheduler: { parameters: ["i32", "i32", "buffer"], result: "i32" },
 } as const;
 
 type Symbols = Deno.DynamicLibrary<typeof SYMBOLS>["symbols"];
@@ -64,7 +57,6 @@ interface SystemCalls {
   readonly threadCpuSeconds?: () => CpuSeconds;
   readonly releasePages?: ReleasePages;
   readonly trimMalloc?: () => void;
-  readonly favorThroughput?: FavorThroughput;
   readonly socketCalls?: SocketCalls;
 }
 
@@ -132,19 +124,6 @@ function bindThreadCpuSeconds({ getrusage }: Symbols): () => CpuSeconds {
   };
 }
 
-/** A policy that the operator has chosen stays as it is. */
-function bindFavorThroughput(symbols: Symbols): FavorThroughput {
-  const priority = new Int32Array(1);
-  const change = (from: number, to: number): boolean =>
-    symbols.sched_getscheduler(THIS_THREAD) === from &&
-    symbols.sched_setscheduler(THIS_THREAD, to, priority) === 0;
-  let isChanged = false;
-  return (isOn) => {
-    if (isOn) isChanged ||= change(SCHED_OTHER, SCHED_BATCH);
-    else if (isChanged) isChanged = !change(SCHED_BATCH, SCHED_OTHER);
-  };
-}
-
 function bindAndRevoke(): SystemCalls {
   try {
     if (Deno.build.os !== "linux") return {};
@@ -161,7 +140,6 @@ function bindAndRevoke(): SystemCalls {
       threadCpuSeconds: bindThreadCpuSeconds(symbols),
       releasePages: bindReleasePages(symbols),
       trimMalloc: () => void symbols.malloc_trim?.(0n),
-      favorThroughput: bindFavorThroughput(symbols),
       socketCalls: new SocketCalls(symbols, monotonicMs),
     };
   } catch {
@@ -180,6 +158,5 @@ export const {
   threadCpuSeconds,
   releasePages,
   trimMalloc,
-  favorThroughput,
   socketCalls,
 }: SystemCalls = bindAndRevoke();

@@ -1,6 +1,6 @@
 /** Figures of the process and the machine. */
 
-import type { CpuSeconds, FavorThroughput } from "../../base/platform.ts";
+import type { CpuSeconds } from "../../base/platform.ts";
 import { NodeProcess } from "../_process.ts";
 
 /** The metrics for which Deno has better calls of its own. */
@@ -11,7 +11,6 @@ export class DenoProcess extends NodeProcess {
   constructor(
     threadCpuSeconds?: () => CpuSeconds,
     readonly trimMalloc?: () => void,
-    readonly favorThroughput?: FavorThroughput,
   ) {
     super();
     this.#threadCpuSeconds = threadCpuSeconds;

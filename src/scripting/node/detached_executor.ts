@@ -74,16 +74,6 @@ export class DetachedExecutor {
     this.#server.core.x.frameSetCount(args.length);
   }
 
-  /** The same for arguments in one string, each as `<length>:<bytes>`. */
-  loadPacked(packed: string): void {
-    const { core } = this.#server;
-    this.load([packed]);
-    if (!core.x.frameUnpack(core.argPtr(0), packed.length)) {
-      throw new OutOfMemory();
-    }
-    this.#writer.begin(core.x.frameRoom(0));
-  }
-
   /** Makes each command of valid RESP the frame in turn. `run` must not load anything. */
   forEachCommand(resp: string, run: () => void): void {
     const { core, core: { x } } = this.#server;

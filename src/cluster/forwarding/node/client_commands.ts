@@ -2,21 +2,16 @@
 
 import { copyBytes } from "../../../base/byte_pool.ts";
 import { OUTPUT_STALL_BYTES } from "../../../base/limits.ts";
-import { LONG_BUFFER_BYTES } from "../../../core/mod.ts";
-import type { Subrequests, Upstream } from "../subrequests.ts";
-import { Pipeline, type ReplySink } from "../pipeline.ts";
-import type { TransactionPlan } from "../plan.ts";
-import { Scatter, type ScatterOwner } from "../scatter.ts";
-import type { RemoteWatches } from "../watches.ts";
-import { ClientTiming } from "../../transactions/gathering.ts";
-import type { Running } from "../../transactions/node/client_transactions.ts";
+import { Queue } from "../../../base/queue.ts";
 import type { Client, ForwardedCommands } from "../../../framework/client.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
 import type { Blocked, Wait } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
-import { Queue } from "../../../base/queue.ts";
-
-/** The parts of the server that writing a client's replies needs. */
-type OutputHost = Pick<Server, "bufferRoom" | "core" | "stats">;
+import { OutcomeUnknown } from "../../transactions/errors.ts";
+import type { Running } from "../../transactions/node/client_transactions.ts";
+import { Pipeline, type PipelineOwner, type Upstream } from "../pipeline.ts";
+import type { TransactionPlan } from "../plan.ts";
+import { trackerOf } from "./remote_reads.ts";
 
 /** More bytes of replies do not wait for others. */
 const GATHERED_BYTES_MAX = 16 * 1024;
@@ -26,25 +21,18 @@ const PIECE_BYTES = 64 * 1024;
 const HELD: Wait = { state: "postponed", reason: "forwarding" };
 const WORKING: Wait = { state: "working", reason: "forwarding" };
 
+/** A whole reply, as bytes or as a byte string. */
+type Reply = Uint8Array | string;
+
 /** Tracks a client's forwarded commands, and writes their replies to it in order. */
-export class ClientCommands implements ForwardedCommands {
-  readonly client: Client;
+export class ClientCommands implements ForwardedCommands, PipelineOwner {
   readonly pipeline: Pipeline;
-  readonly timing: ClientTiming = new ClientTiming();
   /** Where the keys are that are watched or queued, while any are. */
   transaction: TransactionPlan | undefined = undefined;
-  /** Parts of a command that is under way. */
-  subrequests: Subrequests | undefined = undefined;
-  /** Commands with one key each that are under way. */
-  scatter: Scatter | undefined = undefined;
-  /** A cross-shard transaction that is under way; of pipelined ones, the last. */
-  running: Running | undefined = undefined;
+  /** A command over several shards that is under way; of pipelined ones, the last. */
+  running: Running<Reply> | undefined = undefined;
   /** The replies of those that are pipelined, in order. */
   readonly #pipelined = new Queue<{ text: string | undefined }>();
-  /** Keys that are watched besides those of the pipeline and of this node. */
-  watches: RemoteWatches | undefined = undefined;
-  readonly #server: OutputHost;
-  readonly #upstream: Upstream;
   /** The client's next commands wait until these have their replies. */
   #isHeld = false;
   /** The wait of a command that is under way elsewhere. */
@@ -55,40 +43,24 @@ export class ClientCommands implements ForwardedCommands {
   #isReplying = false;
   readonly #afterReply: (() => void)[] = [];
 
-  constructor(server: OutputHost, upstream: Upstream, client: Client) {
-    this.#server = server;
-    this.#upstream = upstream;
-    this.client = client;
-    this.pipeline = new Pipeline({
-      ...upstream,
-      whenRoom: () => this.#whenRoom(),
-      onIdle: () => this.resume(),
-      onLost: () => client.port.close(),
-    });
+  constructor(
+    readonly server: Server,
+    upstream: Upstream,
+    readonly client: Client,
+  ) {
+    this.pipeline = new Pipeline(upstream, this);
   }
 
   get isBusy(): boolean {
-    return this.subrequests !== undefined || this.running !== undefined ||
-      this.scatter !== undefined ||
-      this.pipeline.isBusy;
+    return this.running !== undefined || this.pipeline.isBusy;
   }
 
   get copiedBytes(): number {
-    return this.pipeline.bytes + (this.scatter?.bytes.length ?? 0);
-  }
-
-  /** To be called when commands have been added to the pipeline or the scatter. */
-  noteCopied(): void {
-    if (this.copiedBytes >= LONG_BUFFER_BYTES) {
-      this.#server.bufferRoom.addForwarder(this);
-    }
+    return this.pipeline.bytes;
   }
 
   get gathersReplies(): boolean {
-    const isSoon = this.scatter === undefined
-      ? this.pipeline.isBusy && !this.pipeline.isDelayed
-      : !this.scatter.isDelayed;
-    return isSoon && !this.client.isBlocked &&
+    return this.pipeline.isReplyNear && !this.client.isBlocked &&
       this.client.port.outputBytes() <= GATHERED_BYTES_MAX;
   }
 
@@ -97,85 +69,77 @@ export class ClientCommands implements ForwardedCommands {
     return !this.#pipelined.isEmpty;
   }
 
-  /** Takes a transaction that the client does not wait for; returns the sink of its reply. */
-  addPipelined(running: Running): (text: string) => void {
+  /** Takes a transaction that the client does not wait for. Its command is in the current frame. */
+  addPipelined(entry: CommandEntry, running: Running): void {
+    const { client, server } = this;
+    const wantsReply = server.executor.noteForwarded(client, entry);
     const replies = this.#pipelined;
     const reply: { text: string | undefined } = { text: undefined };
     this.running = running;
     replies.push(reply);
-    return (text) => {
-      reply.text = text;
+    running.reply.then((text) => {
+      reply.text = wantsReply ? text : "";
       while (replies.first?.text !== undefined) {
-        const next = replies.shift()!.text!;
-        if (!this.client.isClosed && next !== "") this.writeText(next);
+        this.write(replies.shift().text!);
       }
-      if (replies.isEmpty) {
-        this.running = undefined;
-        this.timing.answer();
-      }
-      if (!this.client.isClosed) this.client.port.flush();
-      this.resume();
-    };
+      if (replies.isEmpty) this.#endRunning();
+      if (!client.isClosed) client.port.flush();
+      this.onIdle();
+    }, this.#lose);
   }
 
-  /** Begins a scatter with its first command. The caller adds the others, and starts it. */
-  newScatter(
-    bytes: Uint8Array,
-    length: number,
-    slot: number,
-    isRepeatable: boolean,
-  ): Scatter {
-    return this.scatter = new Scatter(
-      this.#upstream,
-      this.#scatterOwner,
-      bytes,
-      length,
-      slot,
-      isRepeatable,
-    );
+  /** Parks the client until the reply is there. Its command is in the current frame. */
+  waitFor(entry: CommandEntry, running: Running<Reply>): void {
+    const { client, server } = this;
+    const wantsReply = server.executor.noteForwarded(client, entry);
+    const sink = this.sink(wantsReply, trackerOf(server, client, entry));
+    this.running = running;
+    this.beginWait(running.unblock !== undefined);
+    running.reply.then((reply) => {
+      this.#endRunning();
+      if (client.isClosed) return;
+      sink(reply, true);
+      client.port.flush();
+      this.endWait();
+    }, this.#lose);
   }
 
-  readonly #scatterOwner: ScatterOwner = {
-    write: (bytes, isComplete, start, end) =>
-      this.write(bytes, isComplete, start, end),
-    countError: (text) => this.#server.stats.countError(text),
-    whenRoom: () => this.#whenRoom(),
-    onDone: () => {
-      this.scatter = undefined;
-      this.timing.answer();
-      this.#whenRoom();
-      this.resume();
-    },
-    onLost: () => this.client.port.close(),
+  #endRunning(): void {
+    this.running = undefined;
+    this.pipeline.timing.answer();
+  }
+
+  readonly #lose = (error: unknown): void => {
+    if (!(error instanceof OutcomeUnknown)) throw error;
+    this.running = undefined;
+    this.onLost();
   };
 
-  /** Holds the client up until all replies are there, and writes one behind them, if given. */
-  hold(reply?: () => void): void {
-    this.client.park(HELD);
-    this.#isHeld = true;
-    this.#reply = reply;
+  onLost(): void {
+    this.client.port.close();
   }
 
-  replyBehind(write: () => void): void {
-    this.hold(write);
+  /** Holds the client up until all replies are there, and writes one behind them, if given. */
+  replyBehind(write?: () => void): void {
+    this.client.park(HELD);
+    this.#isHeld = true;
+    this.#reply = write;
   }
 
   /** The client goes on with its next commands, if it was held up for these. */
-  resume(): void {
+  onIdle(): void {
     const { client } = this;
-    if (!this.isBusy) this.#server.bufferRoom.removeForwarder(this);
+    if (!this.isBusy) this.server.bufferRoom.removeForwarder(this);
     if (!this.#isHeld || this.isBusy || client.isClosed) return;
     this.#isHeld = false;
     const reply = this.#reply;
     queueMicrotask(() => {
       client.unpark(HELD);
       if (client.isClosed) return;
-      if (reply !== undefined) {
-        client.port.selectOutput();
-        reply();
-      }
+      if (reply !== undefined) client.port.selectOutput();
+      reply?.();
       client.port.resume();
-      this.#sendUnless(this.gathersReplies);
+      if (!client.isClosed && !this.gathersReplies) client.port.flush();
     });
   }
 
@@ -194,7 +158,7 @@ export class ClientCommands implements ForwardedCommands {
       this.client.unpark(this.#wait);
       this.beginWait(false);
       this.pipeline.unblock(cause);
-      this.running?.unblock(cause);
+      this.running?.unblock?.(cause);
     },
   };
 
@@ -203,22 +167,16 @@ export class ClientCommands implements ForwardedCommands {
   }
 
   endTransaction(): void {
-    if (this.transaction === undefined) return;
+    if (this.transaction !== undefined) this.pipeline.watches.close();
     this.transaction = undefined;
-    this.pipeline.unwatch();
-    this.watches?.close();
-    this.watches = undefined;
   }
 
   /** The client is gone. */
   close(): void {
-    this.timing.gathering = undefined;
-    this.#server.bufferRoom.removeForwarder(this);
+    this.pipeline.timing.gathering = undefined;
+    this.server.bufferRoom.removeForwarder(this);
     this.pipeline.close();
-    this.subrequests?.close();
-    this.scatter?.close();
-    this.running?.cancel();
-    this.watches?.close();
+    this.running?.cancel?.();
   }
 
   // ------------------------------------------------------------------ replies
@@ -227,110 +185,63 @@ export class ClientCommands implements ForwardedCommands {
     this.#afterReply.push(callback);
   }
 
-  /** A whole reply has been written. */
-  noteReplied(): void {
-    if (this.#afterReply.length === 0) return;
-    for (const callback of this.#afterReply.splice(0)) callback();
+  countError(text: string): void {
+    this.server.stats.countError(text);
   }
 
   /**
    * Takes the reply of a command.
    * @param wantsReply the client wants to hear it (CLIENT REPLY)
-   * @param onReply is told how it begins, when it is complete
+   * @param onReply is called when it is complete
    */
-  sink(wantsReply: boolean, onReply?: (first: Uint8Array) => void): ReplySink {
-    let first: Uint8Array | undefined = undefined;
-    return {
-      take: (bytes, isComplete) => {
-        if (onReply !== undefined) first ??= bytes.slice(0, 3);
-        if (wantsReply) this.write(bytes, isComplete);
-        if (!isComplete) return;
-        onReply?.(first!);
-        this.noteReplied();
-      },
-      refuse: (text) => {
-        this.#server.stats.countError(text);
-        if (wantsReply) this.writeError(text);
-        this.client.port.flush();
-        onReply?.(new Uint8Array(3));
-      },
+  sink(
+    wantsReply: boolean,
+    onReply?: () => void,
+  ): (reply: Reply, isComplete: boolean) => void {
+    return (reply, isComplete) => {
+      if (wantsReply) this.write(reply, isComplete);
+      if (!isComplete) return;
+      onReply?.();
+      for (const callback of this.#afterReply.splice(0)) callback();
     };
   }
 
-  /** Adds a part of a reply to the client's output. */
-  write(
-    bytes: Uint8Array,
-    isComplete: boolean,
-    start: number = 0,
-    end: number = bytes.length,
-  ): void {
-    const { client, client: { port } } = this;
-    const { core, core: { x } } = this.#server;
-    if (client.isClosed) return;
+  /** Adds a reply or a part of one to the client's output. */
+  write(reply: Reply, isComplete = true, end: number = reply.length): void {
+    const { client: { isClosed, port }, server: { core } } = this;
+    if (isClosed) return;
     // Messages wait for the end of the reply.
     if (!this.#isReplying) port.beginReply();
     port.selectOutput();
-    for (let at = start; at < end; at += PIECE_BYTES) {
+    for (let at = 0; at < end; at += PIECE_BYTES) {
       const count = Math.min(end - at, PIECE_BYTES);
-      const piece = core.scratch(count);
-      copyBytes(bytes, at, at + count, core.u8, piece >>> 0);
-      x.outputAppend(piece, count);
+      const isText = typeof reply === "string";
+      const piece = isText
+        ? core.putText(reply.slice(at, at + count))
+        : core.scratch(count);
+      if (!isText) copyBytes(reply, at, at + count, core.u8, piece >>> 0);
+      core.x.outputAppend(piece, count);
     }
     this.#isReplying = !isComplete;
     if (isComplete) port.endReply();
   }
 
-  /** Adds a whole reply, given as a byte string. */
-  writeText(reply: string): void {
-    const { client: { port } } = this;
-    const { core, core: { x } } = this.#server;
-    const isLong = reply.length > PIECE_BYTES;
-    if (isLong) port.beginReply();
-    port.selectOutput();
-    for (let at = 0; at < reply.length; at += PIECE_BYTES) {
-      const piece = reply.slice(at, at + PIECE_BYTES);
-      x.outputAppend(core.putText(piece), piece.length);
-    }
-    if (isLong) port.endReply();
-  }
-
-  writeError(text: string): void {
-    const { core, core: { x } } = this.#server;
-    if (this.client.isClosed) return;
-    this.client.port.selectOutput();
-    x.replyError(core.putText(text), text.length);
-  }
-
-  /** The reply of a transaction that was not run because of a watched key. */
-  writeUnwatched(): void {
-    if (this.client.isClosed) return;
-    this.client.port.selectOutput();
-    this.#server.core.x.replyNullArray();
-    this.client.port.flush();
-  }
-
-  /** Sends the replies that are there, unless others are about to follow. */
-  #sendUnless(isMoreToCome: boolean): void {
-    const { client, client: { port } } = this;
-    if (!isMoreToCome && !client.isClosed) port.flush();
-  }
-
-  /** Sends what has come, and tells when the client has taken enough of it. */
-  #whenRoom(): Promise<void> | undefined {
+  /** Sends what has come unless more is about to, and tells when the client has taken enough of it. */
+  whenRoom(): Promise<void> | undefined {
     const { client, client: { port } } = this;
     if (client.isClosed) return undefined;
     // A client that was held up goes on now, and sends them then.
     const goesOn = this.#isHeld && !this.isBusy;
-    this.#sendUnless(goesOn || this.gathersReplies);
-    return port.outputBytes() > OUTPUT_STALL_BYTES
-      ? this.#drained()
-      : undefined;
+    if (!goesOn && !this.gathersReplies) port.flush();
+    return this.#isFull ? this.#drained() : undefined;
+  }
+
+  get #isFull(): boolean {
+    const { isClosed, port } = this.client;
+    return !isClosed && port.outputBytes() > OUTPUT_STALL_BYTES;
   }
 
   async #drained(): Promise<void> {
-    const { client, client: { port } } = this;
-    while (!client.isClosed && port.outputBytes() > OUTPUT_STALL_BYTES) {
-      await port.direct.whenSent();
-    }
+    while (this.#isFull) await this.client.port.direct.whenSent();
   }
 }

@@ -4,15 +4,18 @@
  * 0040 says how, and what remains with the node of the client.
  */
 
+import { borrowBytes } from "../../../base/byte_pool.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
 } from "../../../base/limits.ts";
+import { LONG_BUFFER_BYTES } from "../../../core/mod.ts";
 import { bulkOf, elementsOf } from "../../../base/resp/replies.ts";
 import type { ClusterMap } from "../cluster_map.ts";
 import { type CodeCatalog, fanOut } from "../fan_out.ts";
-import { Subrequests, type Upstream } from "../subrequests.ts";
-import type { ForwardedRequest } from "../pipeline.ts";
+import { ReplyClaim } from "../copy_budget.ts";
+import { Subrequests } from "../subrequests.ts";
+import { type Details, ForwardedRequest, type Upstream } from "../pipeline.ts";
 import {
   type FanOutPlan,
   type Plan,
@@ -20,7 +23,6 @@ import {
   SPANNING,
   TransactionPlan,
 } from "../plan.ts";
-import type { ClientIdentity } from "../session.ts";
 import { Sessions } from "../sessions.ts";
 import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
@@ -35,19 +37,18 @@ import { ClientCommands } from "./client_commands.ts";
 import { isClusterTool, observeOpening } from "./cluster_tools.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import {
-  borrowFrame,
   frameArguments,
   frameByteCount,
   frameBytes,
   FrameRequest,
 } from "./frame_request.ts";
-import { Identities, IdentityWriter } from "./identities.ts";
+import { Identities } from "./identities.ts";
 import { hasOneKey, isRepeatable, readAhead } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
-import { type AfterFlush, lose, Spanning } from "./spanning.ts";
+import { watchElsewhere } from "./remote_watches.ts";
+import { type AfterFlush, deadlineOf, Spanning } from "./spanning.ts";
 import {
-  dropTransaction,
   isExecElsewhere,
   isQueuedElsewhere,
   lacksKeys,
@@ -73,23 +74,15 @@ const HANDOVER_MS_MAX = 5000;
 
 /** Plans where each command runs, and sends it there. Clients wait here for earlier replies. */
 export class Forwarding implements Hold {
-  readonly #server: Server;
-  readonly #routing: Routing;
+  /** To be set by `use` before any command comes. */
+  map!: ClusterMap;
   readonly #sessions: Sessions;
-  readonly #transactions: Transactions;
   readonly #spanning: Spanning;
-  readonly #catalog: CodeCatalog;
   readonly #dispatcher: Dispatcher;
-  #map: ClusterMap | undefined = undefined;
   readonly #identities = new Identities();
   /** The verdict on a command that other nodes run. */
   readonly #elsewhere: Hold = {
-    divert: (client, entry) => {
-      const state = this.#stateOf(client);
-      const isTaken = this.#take(state, entry);
-      if (!client.isClosed) state.noteCopied();
-      return isTaken;
-    },
+    divert: (client, entry) => this.#take(this.#stateOf(client), entry),
     add: (client: Client) => this.add(client),
   };
   /** The plan for the command that `verdict` was asked about last. */
@@ -99,45 +92,34 @@ export class Forwarding implements Hold {
   #isDraining = false;
 
   constructor(
-    server: Server,
-    routing: Routing,
+    readonly server: Server,
+    readonly routing: Routing,
     links: Links,
-    transactions: Transactions,
+    readonly transactions: Transactions,
     afterFlush: AfterFlush,
-    catalog: CodeCatalog,
+    readonly catalog: CodeCatalog,
   ) {
-    this.#catalog = catalog;
-    this.#transactions = transactions;
-    this.#spanning = new Spanning(
-      server,
-      transactions.clients,
-      transactions.copyBudget,
-      afterFlush,
-    );
-    this.#server = server;
-    this.#routing = routing;
+    const { clients, coordinator, copyBudget } = transactions;
+    this.#spanning = new Spanning(server, clients, copyBudget, afterFlush);
     this.#sessions = new Sessions(links);
-    this.#dispatcher = new Dispatcher(
-      server,
-      transactions.coordinator,
-      this.#sessions,
-    );
+    this.#dispatcher = new Dispatcher(server, coordinator, this.#sessions);
   }
 
-  /** Begins to forward, or goes on with another map. */
+  /**
+   * Begins to forward, or goes on with another map. A node that leads no more answers no more,
+   * and might not say so. What it has answered before is given time to arrive.
+   */
   use(map: ClusterMap): void {
-    const former = this.#map;
-    this.#map = map;
-    if (former !== undefined) this.#abandon(former, map);
-  }
-
-  get map(): ClusterMap {
-    return this.#map!;
+    const replaced = new Set(this.map?.leaders()).difference(
+      new Set(map.leaders()),
+    );
+    this.map = map;
+    for (const node of replaced) this.#abandonLater(node, HANDOVER_MS_MAX);
   }
 
   /** Whether no other node has slots. */
   get isAlone(): boolean {
-    return this.#map?.isAlone ?? true;
+    return this.map?.isAlone ?? true;
   }
 
   /** Whether a forwarded command is unanswered. One that waits for keys may never be answered, and does not count. */
@@ -150,7 +132,7 @@ export class Forwarding implements Hold {
   /** Holds back further commands for other nodes before a shutdown, or lets them go on. */
   drain(isDraining: boolean): void {
     this.#isDraining = isDraining;
-    if (!isDraining) { for (const state of this.#clients) state.resume(); }
+    if (!isDraining) { for (const state of this.#clients) state.onIdle(); }
   }
 
   close(): void {
@@ -159,28 +141,18 @@ export class Forwarding implements Hold {
   }
 
   /**
-   * A node that leads no more answers no more, and might not say so. What it has
-   * answered before is given time to arrive.
-   */
-  #abandon(former: ClusterMap, map: ClusterMap): void {
-    const leaders = map.leaders();
-    const replaced = former.leaders().filter((node) => !leaders.includes(node));
-    for (const node of replaced) this.#abandonLater(node, HANDOVER_MS_MAX);
-  }
-
-  /**
    * A former leader that stays in sync has handed over and will redirect what it has
    * not run. A silent one is removed from the set before its successor writes (R19).
    */
   #abandonLater(node: string, leftMs: number): void {
     setTimeout(() => {
-      const map = this.#map!;
+      const map = this.map;
       if (map.leaders().includes(node)) return;
       if (leftMs > 0 && map.isInSync(node)) {
         this.#abandonLater(node, leftMs - LAST_REPLIES_MS);
       } else {
         this.#sessions.abandon(node);
-        this.#transactions.channels.abandon(node);
+        this.transactions.channels.abandon(node);
       }
     }, LAST_REPLIES_MS);
   }
@@ -193,20 +165,20 @@ export class Forwarding implements Hold {
     if (verdict !== this.#elsewhere) return verdict;
     const isTransaction = client.inMulti
       ? entry.traits.runsQueue && this.#stateOf(client).transaction!.isSpanning
-      : this.#plan.kind === "spanning";
+      : this.#plan.kind === "spanning" && entry.traits.watch === undefined;
     return isTransaction && this.#spanning.queueFor(client) || verdict;
   }
 
   #verdict(client: Client, entry: CommandEntry): Verdict {
     if (this.#isPlainlyElsewhere(client, entry)) return this.#elsewhere;
-    const refusal = this.#routing.refusal(client, entry);
-    if (isNeverForwarded(client) || this.#routing.formatError) return refusal;
-    const map = this.#map!;
+    const refusal = this.routing.refusal(client, entry);
+    if (isNeverForwarded(client) || this.routing.formatError) return refusal;
+    const map = this.map;
     if (refusal?.startsWith(DOWN)) return refusal;
     if (client.isDirect) return this.#directVerdict(client, entry, refusal);
     if (client.queues(entry)) {
       const state = this.#stateOf(client);
-      return queueRefusal(this.#server.core, state, entry, map) ??
+      return queueRefusal(this.server.core, state, entry, map) ??
         (isQueuedElsewhere(state, map) ? this.#elsewhere : undefined);
     }
     if (entry.traits.runsQueue) {
@@ -222,16 +194,16 @@ export class Forwarding implements Hold {
     // Even in a single shard, only a transaction may follow patterns to other slots.
     if (
       !map.isAlone && this.#needsTransaction(client, entry) ||
-      followsPatterns(this.#server.core, entry)
+      followsPatterns(this.server.core, entry)
     ) {
       this.#plan = SPANNING;
       return this.#elsewhere;
     }
-    if (refusal === undefined && this.#routing.hasPassedKeys) return undefined;
-    this.#plan = plan(new FrameRequest(this.#server.core, entry), map);
+    if (refusal === undefined && this.routing.hasPassedKeys) return undefined;
+    this.#plan = plan(new FrameRequest(this.server.core, entry), map);
     switch (this.#plan.kind) {
       case "here":
-        observeOpening(client, entry.fullName, this.#server);
+        observeOpening(client, entry.fullName, this.server);
         return refusal;
       case "refused":
         return this.#plan.text;
@@ -240,7 +212,7 @@ export class Forwarding implements Hold {
         return this.#elsewhere;
     }
     // The masters know nothing of a script that keeps a replica busy.
-    const isForOwnScript = map.own < 0 && this.#server.state.isScriptBusy &&
+    const isForOwnScript = map.own < 0 && this.server.state.isScriptBusy &&
       (entry.flagBits & FLAG_BITS.allow_busy) !== 0;
     return isForOwnScript || isClusterTool(client) || this.#answersAlone(client)
       ? undefined
@@ -249,11 +221,11 @@ export class Forwarding implements Hold {
 
   /** Whether the command in the current frame uses several shards, whatever keys it names. */
   #needsTransaction(client: Client, entry: CommandEntry): boolean {
-    const { core } = this.#server;
+    const { core } = this.server;
     const { removes, script, usesAllKeys } = entry.traits;
     if (usesAllKeys && removes !== undefined) return !isClusterTool(client);
     // A replica would refuse a script that may write before it reaches a key.
-    return this.#map!.own < 0 && !client.isReadOnly &&
+    return this.map.own < 0 && !client.isReadOnly &&
       (script === undefined
         ? lacksKeys(core, entry)
         : new FrameRequest(core, entry).keys().length === 0);
@@ -272,7 +244,7 @@ export class Forwarding implements Hold {
     if (refusal === undefined || client.inMulti || !isSplittable) {
       return refusal;
     }
-    this.#plan = plan(new FrameRequest(this.#server.core, entry), this.#map!);
+    this.#plan = plan(new FrameRequest(this.server.core, entry), this.map);
     return this.#plan.kind === "spanning" ? this.#elsewhere : refusal;
   }
 
@@ -283,14 +255,14 @@ export class Forwarding implements Hold {
       !isNeverForwarded(client) && watch === undefined &&
       policy?.kind !== "here";
     if (!isPlain) return false;
-    const slot = this.#routing.farSlot(client, entry);
+    const slot = this.routing.farSlot(client, entry);
     if (slot >= 0) {
       this.#plan = { kind: "whole", slot, others: NONE };
       return true;
     }
-    const map = this.#map!;
+    const map = this.map;
     if (policy?.kind !== "groups" || map.isAlone) return false;
-    const slots = this.#routing.settledSlots(client, entry);
+    const slots = this.routing.settledSlots(client, entry);
     const isApart = slots?.some((one) =>
       map.ownerOf(one) !== map.ownerOf(slots[0])
     );
@@ -302,8 +274,8 @@ export class Forwarding implements Hold {
   #answersAlone(client: Client): boolean {
     const found = this.#plan;
     const lasts = found.kind === "scan"
-      ? !this.#server.pause.holdsUp(client, READONLY)
-      : found.kind === "everywhere" && found.changesCode && this.#catalog.isOn;
+      ? !this.server.pause.holdsUp(client, READONLY)
+      : found.kind === "everywhere" && found.changesCode && this.catalog.isOn;
     return this.isAlone && !lasts;
   }
 
@@ -312,7 +284,7 @@ export class Forwarding implements Hold {
       return client.forwarded as ClientCommands;
     }
     const state = new ClientCommands(
-      this.#server,
+      this.server,
       this.#upstreamOf(client),
       client,
     );
@@ -321,20 +293,15 @@ export class Forwarding implements Hold {
     return state;
   }
 
-  /** Tells who a client is, whenever that is asked. */
-  #identityOf(client: Client): () => ClientIdentity {
-    const { access } = this.#server;
-    const version = () => access.version;
-    const writer = new IdentityWriter(client, version, this.#identities);
-    return () => writer.get();
+  #upstreamOf(client: Client): Upstream {
+    return {
+      clock: this.server.clock,
+      sessions: this.#sessions,
+      dispatcher: this.#dispatcher,
+      map: this.transactions.coordinator.parts.map,
+      identity: this.#identities.of(client, this.server.access),
+    };
   }
-
-  /** The present map, also for those who have begun with another. */
-  readonly #nodeMap = {
-    leaderOf: (slot: number) => this.#map!.leaderOf(slot),
-    has: (node: string) => this.#map!.has(node),
-    isGone: (node: string) => this.#map!.isGone(node),
-  };
 
   /** @param refusal why the keys cannot be watched here */
   #watchVerdict(
@@ -342,8 +309,8 @@ export class Forwarding implements Hold {
     entry: CommandEntry,
     refusal: string | undefined,
   ): Verdict {
-    const map = this.#map!;
-    const request = new FrameRequest(this.#server.core, entry);
+    const map = this.map;
+    const request = new FrameRequest(this.server.core, entry);
     this.#plan = plan(request, map);
     if (client.inMulti || this.#plan.kind === "here") return undefined;
     if (this.#plan.kind === "refused") return this.#plan.text;
@@ -355,9 +322,7 @@ export class Forwarding implements Hold {
         transaction.watched.set(slot, map.leaderOf(slot));
       }
     }
-    if (refusal === undefined) return undefined;
-    if (transaction.isSpanning) this.#plan = SPANNING;
-    return this.#elsewhere;
+    return refusal === undefined ? undefined : this.#elsewhere;
   }
 
   // ------------------------------------------------------------------ running
@@ -368,88 +333,124 @@ export class Forwarding implements Hold {
    */
   #take(state: ClientCommands, entry: CommandEntry): boolean {
     const { client } = state;
-    if (this.#isDraining || state.scatter !== undefined) return false;
-    const slots = this.#plan.kind === "spanning" ? this.#plan.slots : undefined;
+    const found = this.#plan;
+    if (this.#isDraining) return false;
+    const isWatch = entry.traits.watch === "begins";
     if (state.hasPipelined) {
-      const follows = this.#plan.kind === "spanning" &&
-        entry.traits.watch === undefined &&
+      const follows = found.kind === "spanning" && !isWatch &&
         this.#spanning.mayFollow(state, entry);
-      if (follows) this.#spanning.command(state, entry, true, slots);
+      if (follows) this.#spanning.command(state, entry, true, found.slots);
       return follows;
     }
-    if (client.inMulti) {
-      if (!entry.traits.runsQueue) {
-        this.#server.executor.queue(client, entry);
-        return true;
-      }
-      return this.#exec(state, entry);
-    }
-    const { pipeline } = state;
-    if (this.#plan.kind === "whole") {
-      // A lone command can follow others to their node without waiting for them.
-      const mayFollow = pipeline.isBusy && this.#server.lane.left === 0;
-      if (!mayFollow && this.#mayScatter(client, entry, this.#plan.slot)) {
-        if (state.isBusy) return false;
-        this.#scatter(state, entry, this.#plan.slot);
-        return true;
-      }
-      this.#runWhole(state, entry, this.#plan);
-      const isMuch = pipeline.count >= FORWARDED_COMMANDS_MAX ||
-        pipeline.bytes >= FORWARDED_BYTES_MAX;
-      if (isMuch && client.wait === undefined) state.hold();
-      return true;
-    }
-    if (state.isBusy) return false;
-    if (this.#plan.kind !== "spanning") {
-      this.#fanOut(state, entry, this.#plan as FanOutPlan);
-    } else if (entry.traits.watch !== "begins") {
-      this.#spanning.command(state, entry, true, slots);
-    } else this.#spanning.watch(state, entry, this.#upstreamOf(client));
+    if (client.inMulti) return this.#takeQueued(state, entry);
+    if (found.kind === "whole" && !isWatch) this.#forward(state, entry, found);
+    else if (state.isBusy) return false;
+    else if (isWatch) watchElsewhere(state, entry);
+    else if (found.kind === "spanning") {
+      this.#spanning.command(state, entry, true, found.slots);
+    } else this.#fanOut(state, entry, found as FanOutPlan);
     return true;
   }
 
-  /** Whether the command in the current frame can begin a scatter. */
-  #mayScatter(client: Client, entry: CommandEntry, slot: number): boolean {
-    const { core } = this.#server;
-    return client.replyMode === "on" && client.tracking === undefined &&
-      !client.isReadOnly && client.waitsUntilMs === undefined &&
-      hasOneKey(entry, core.x.frameCount()) &&
-      this.#map!.leaderOf(slot) !== undefined;
-  }
-
-  #scatter(state: ClientCommands, entry: CommandEntry, slot: number): void {
-    const { core, executor, lane } = this.#server;
-    const { client } = state;
-    const length = frameByteCount(core);
-    const bytes = borrowFrame(core, length);
-    if (bytes === undefined) {
-      return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
-    }
-    executor.noteForwarded(client, entry);
-    const scatter = state.newScatter(bytes, length, slot, isRepeatable(entry));
-    if (lane.left > 0) readAhead(this.#server, client, scatter, this.#map!);
-    this.#dispatcher.start(scatter, state.timing);
-  }
-
-  #exec(state: ClientCommands, entry: CommandEntry): boolean {
+  #takeQueued(state: ClientCommands, entry: CommandEntry): boolean {
     const { client, transaction } = state;
-    if (!client.isDirtyCas && !transaction!.isSpanning) {
+    const isWhole = !client.isDirtyCas && !transaction!.isSpanning;
+    if (!entry.traits.runsQueue) this.server.executor.queue(client, entry);
+    else if (!isWhole && state.isBusy) return false;
+    else if (isWhole || client.isDirtyCas) {
       runTransaction(
-        this.#server,
         state,
         entry,
         (...queue) => this.#spanning.execInstead(state, ...queue),
       );
-    } else if (state.isBusy) return false;
-    else if (client.isDirtyCas) dropTransaction(this.#server, state, entry);
-    else this.#spanning.exec(state, entry);
+      this.#noteCopied(state);
+    } else this.#spanning.exec(state, entry);
     return true;
+  }
+
+  /** Adds the command in the current frame to the client's pipeline, and plain ones behind it too. */
+  #forward(
+    state: ClientCommands,
+    entry: CommandEntry,
+    { slot, others }: Extract<Plan, { readonly kind: "whole" }>,
+  ): void {
+    const { core, executor, lane } = this.server;
+    const { client, pipeline } = state;
+    const isPlain = client.replyMode === "on" &&
+      client.tracking === undefined &&
+      !client.isReadOnly && client.waitsUntilMs === undefined &&
+      hasOneKey(entry, core.x.frameCount());
+    const length = inlineFieldset(core, client, entry)
+      ? frameByteCount(core)
+      : 0;
+    const bytes = length &&
+      frameBytes(core, length, isPlain ? borrowBytes : undefined);
+    if (!bytes) return executor.rejections.reject(client, entry, OUT_OF_MEMORY);
+    const wantsReply = executor.noteForwarded(client, entry);
+    const request = new ForwardedRequest(
+      bytes,
+      slot,
+      isRepeatable(entry) && (entry.flagBits & BLOCKING) === 0,
+      isPlain ? undefined : this.#detailsOf(state, entry, others, wantsReply),
+    );
+    request.end = length;
+    request.ownsBytes = isPlain;
+    pipeline.add(request);
+    if (isPlain && lane.left > 0) readAhead(this.server, client, pipeline);
+    this.#noteCopied(state);
+  }
+
+  /** Counts long commands, and holds up a client that has many without a reply. */
+  #noteCopied(state: ClientCommands): void {
+    const { client, pipeline: { bytes, weight } } = state;
+    if (bytes >= LONG_BUFFER_BYTES) this.server.bufferRoom.addForwarder(state);
+    const isMuch = weight >= FORWARDED_COMMANDS_MAX ||
+      bytes >= FORWARDED_BYTES_MAX;
+    if (isMuch && client.wait === undefined) state.replyBehind();
+  }
+
+  #detailsOf(
+    state: ClientCommands,
+    entry: CommandEntry,
+    others: readonly number[],
+    wantsReply: boolean,
+  ): Details {
+    const { server, server: { core } } = this;
+    const { client } = state;
+    const { firstKey, lastKey, flagBits, traits } = entry;
+    const mayWait = (flagBits & BLOCKING) !== 0;
+    if (mayWait) state.beginWait(true);
+    // The script may come back to run here, or be named by its digest for another shard.
+    if (traits.script === "text") {
+      server.get(Scripting).load(core.argPtr(1), core.argLength(1), false);
+    }
+    const invalidate = trackerOf(server, client, entry);
+    const untilMs = deadlineOf(server, client);
+    const maySpan = !traits.transfersKeys &&
+      (firstKey !== lastKey || (flagBits & MOVABLE) !== 0);
+    return {
+      others,
+      untilMs: untilMs === Infinity ? undefined : untilMs,
+      sink: state.sink(wantsReply, () => {
+        invalidate?.();
+        if (mayWait) state.endWait();
+      }),
+      whenApart: !maySpan ? undefined : (request, reason) => {
+        if (reason === UNKNOWN_SCRIPT) this.#sendScript(client, request);
+        return this.#spanning.commandInstead(
+          state,
+          entry,
+          request.bytes,
+          request.details!.untilMs,
+        );
+      },
+    };
   }
 
   /** The script of the command in the current frame has been rolled back, and runs again. */
   takeEscaped(client: Client, entry: CommandEntry, reason: string): void {
     if (reason === SCRIPT_LOCKED) {
-      this.#server.executor.postpone(client, entry, this.#transactions.guard);
+      this.server.executor.postpone(client, entry, this.transactions.guard);
     } else if (client.origin !== undefined) client.origin.refuse(reason);
     else this.#spanning.command(this.#stateOf(client), entry, false);
   }
@@ -461,77 +462,11 @@ export class Forwarding implements Hold {
     return true;
   }
 
-  #runWhole(
-    state: ClientCommands,
-    entry: CommandEntry,
-    { slot, others }: Extract<Plan, { readonly kind: "whole" }>,
-  ): void {
-    const { clock, core, executor } = this.#server;
-    const { client, pipeline } = state;
-    const bytes = inlineFieldset(core, client, entry)
-      ? frameBytes(core)
-      : undefined;
-    if (bytes === undefined) {
-      executor.rejections.reject(client, entry, OUT_OF_MEMORY);
-      return;
-    }
-    const wantsReply = executor.noteForwarded(client, entry);
-    const mayWait = (entry.flagBits & BLOCKING) !== 0;
-    if (mayWait) state.beginWait(true);
-    // The script may come back to run here, or be named by its digest for another shard.
-    if (entry.traits.script === "text") {
-      this.#server.get(Scripting).load(
-        core.argPtr(1),
-        core.argLength(1),
-        false,
-      );
-    }
-    const invalidate = trackerOf(this.#server, client, entry);
-    const onReply = !mayWait ? invalidate : () => {
-      invalidate?.();
-      state.endWait();
-    };
-    const { waitsUntilMs = Infinity } = client;
-    pipeline.add({
-      bytes,
-      target: slot,
-      ...waitsUntilMs !== Infinity && {
-        untilMs: clock.monotonicMs() + waitsUntilMs - clock.nowMs(),
-      },
-      others,
-      replyCount: 1,
-      isRepeatable: isRepeatable(entry) && !mayWait,
-      sink: state.sink(wantsReply, onReply),
-      whenApart: this.#whenApart(state, entry),
-      ...entry.traits.watch === "begins" && { watch: "begins" },
-    });
-  }
-
-  /** The way for a command that one shard turns out to be unable to run, if there is one. */
-  #whenApart(
-    state: ClientCommands,
-    entry: CommandEntry,
-  ): ForwardedRequest["whenApart"] {
-    const { firstKey, lastKey, flagBits, traits } = entry;
-    if (firstKey === lastKey && (flagBits & MOVABLE) === 0) return undefined;
-    if (traits.watch === "begins" || traits.transfersKeys) return undefined;
-    return ({ bytes, target, untilMs }, reason) => {
-      if (reason === UNKNOWN_SCRIPT) {
-        this.#sendScript(state, bytes, target);
-      }
-      return this.#spanning.commandInstead(state, entry, bytes, untilMs);
-    };
-  }
-
   /** Gives a shard the script of an EVALSHA, so that the next one runs there. */
-  #sendScript(
-    { client }: ClientCommands,
-    bytes: Uint8Array,
-    target: ForwardedRequest["target"],
-  ): void {
-    const { core } = this.#server;
+  #sendScript(client: Client, { bytes, target }: ForwardedRequest): void {
+    const { core } = this.server;
     const digest = bulkOf(elementsOf(bytes)![1])!;
-    const script = this.#server.get(Scripting).find(core.putBytes(digest));
+    const script = this.server.get(Scripting).find(core.putBytes(digest));
     if (script === undefined) return;
     this.subrequestsOf(client, true)
       .run(target, ["SCRIPT", "LOAD", script.source]).catch(() => {});
@@ -539,56 +474,37 @@ export class Forwarding implements Hold {
 
   /** Users may have changed while their commands wait at other nodes. */
   renewIdentities(): void {
-    for (const { client, pipeline, scatter } of this.#clients) {
+    for (const { client, pipeline } of this.#clients) {
       // The client of a deleted user has the default user until it is closed.
-      if (!client.isAuthenticated) continue;
-      pipeline.renewIdentity();
-      scatter?.renewIdentity();
+      if (client.isAuthenticated) pipeline.renewIdentity();
     }
   }
 
   /** A way to run commands at other nodes as a client. */
   subrequestsOf(client: Client, isRepeatable: boolean): Subrequests {
-    const { copyBudget } = this.#transactions;
-    return new Subrequests(this.#upstreamOf(client), isRepeatable, copyBudget);
-  }
-
-  #upstreamOf(client: Client): Upstream {
-    return {
-      clock: this.#server.clock,
-      sessions: this.#sessions,
-      map: this.#nodeMap,
-      identity: this.#identityOf(client),
-    };
+    const claim = new ReplyClaim(this.transactions.copyBudget);
+    return new Subrequests(this.#upstreamOf(client), isRepeatable, claim);
   }
 
   /** Runs a keyless command in all shards; the client waits meanwhile. */
   #fanOut(state: ClientCommands, entry: CommandEntry, found: FanOutPlan): void {
-    const { core, executor, random } = this.#server;
-    const { client } = state;
+    const { core, executor, random } = this.server;
     const command = frameArguments(core);
     if (command === undefined) {
-      executor.rejections.reject(client, entry, OUT_OF_MEMORY);
-      return;
+      return executor.rejections.reject(state.client, entry, OUT_OF_MEMORY);
     }
-    const wantsReply = executor.noteForwarded(client, entry);
-    const invalidate = trackerOf(this.#server, client, entry);
-    state.beginWait(false);
-    const subrequests = state.subrequests = this.subrequestsOf(
-      client,
-      isRepeatable(entry),
-    );
-    fanOut(found, command, this.map, subrequests, random, this.#catalog).then(
-      (reply) => {
-        state.subrequests = undefined;
-        if (client.isClosed) return;
-        if (wantsReply) state.write(reply, true);
-        invalidate?.();
-        client.port.flush();
-        state.endWait();
-      },
-      (error) => lose(client, error),
-    );
+    const subrequests = this.subrequestsOf(state.client, isRepeatable(entry));
+    state.waitFor(entry, {
+      reply: fanOut(
+        found,
+        command,
+        this.map,
+        subrequests,
+        random,
+        this.catalog,
+      ),
+      cancel: () => subrequests.close(),
+    });
   }
 
   // ------------------------------------------------------------------ clients
@@ -596,9 +512,9 @@ export class Forwarding implements Hold {
   /** The client's command is held up until those before it have their replies. */
   add(client: Client): void {
     const state = client.forwarded as ClientCommands;
-    state.hold();
+    state.replyBehind();
     // They may have come meanwhile.
-    if (!this.#isDraining) state.resume();
+    if (!this.#isDraining) state.onIdle();
   }
 
   /** The client has disconnected. */

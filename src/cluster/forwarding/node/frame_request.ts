@@ -1,10 +1,6 @@
 /** The command in the current frame, for plans and for other nodes. */
 
-import {
-  borrowBytes,
-  copyBytes,
-  pooledBytes,
-} from "../../../base/byte_pool.ts";
+import { copyBytes, pooledBytes } from "../../../base/byte_pool.ts";
 import type { Request } from "../plan.ts";
 import {
   ARRAY,
@@ -17,7 +13,7 @@ import {
 import type { CommandEntry } from "../../../framework/entries.ts";
 import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
-import { type Core, PACKED_HEADER_BYTES } from "../../../core/mod.ts";
+import type { Core } from "../../../core/mod.ts";
 import type { Traits } from "../../../framework/traits.ts";
 
 /** The command in the core's current frame. Valid as long as the frame is. */
@@ -25,30 +21,26 @@ export class FrameRequest implements Request {
   readonly name: string;
   readonly traits: Traits;
   readonly length: number;
-  readonly #core: Core;
-  readonly #entry: CommandEntry;
 
-  constructor(core: Core, entry: CommandEntry) {
-    this.#core = core;
-    this.#entry = entry;
+  constructor(readonly core: Core, readonly entry: CommandEntry) {
     this.name = entry.fullName;
     this.traits = entry.traits;
     this.length = core.x.frameCount();
   }
 
   keys(): readonly number[] {
-    const args = new FrameArguments(this.#core, 0);
-    return getKeys(this.#entry.spec, args).map(({ index }) => index);
+    const args = new FrameArguments(this.core, 0);
+    return getKeys(this.entry.spec, args).map(({ index }) => index);
   }
 
   slot(index: number): number {
-    const { x } = this.#core;
+    const { x } = this.core;
     return x.keySlot(x.argPtr(index), x.argLength(index));
   }
 
   text(index: number): string {
-    const { x } = this.#core;
-    return this.#core.text(x.argPtr(index), x.argLength(index));
+    const { x } = this.core;
+    return this.core.text(x.argPtr(index), x.argLength(index));
   }
 }
 
@@ -95,25 +87,6 @@ export function frameArgumentBytes(core: Core): number {
   return bytes;
 }
 
-/** Up to here the core's scratch area needs no more memory. */
-const PACKED_BYTES_MAX = 64 * 1024;
-
-/** The same in one string, each as `<length>:<bytes>`; undefined if they are long. */
-export function framePacked(core: Core): string | undefined {
-  const bytesMax = core.x.frameCount() * PACKED_HEADER_BYTES +
-    frameArgumentBytes(core);
-  if (bytesMax > PACKED_BYTES_MAX) return undefined;
-  const start = core.scratch(bytesMax);
-  return core.text(start, core.x.framePack(start));
-}
-
-/** The command in the current frame as RESP; undefined if the machine has no room for it. */
-export function frameBytes(core: Core): Uint8Array | undefined {
-  const bytes = orUndefined(() => pooledBytes(frameByteCount(core)));
-  if (bytes !== undefined) writeFrame(core, bytes);
-  return bytes;
-}
-
 /** The length of the command in the current frame as RESP. */
 export function frameByteCount(core: Core): number {
   const count = core.x.frameCount();
@@ -125,17 +98,14 @@ export function frameByteCount(core: Core): number {
   return byteCount;
 }
 
-/** The same command at the start of a borrowed array of at least `length` bytes. */
-export function borrowFrame(
+/** The command as RESP, at the start of a new array; undefined if the machine has no room for it. */
+export function frameBytes(
   core: Core,
-  length: number,
+  byteCount: number = frameByteCount(core),
+  allocate: (length: number) => Uint8Array = pooledBytes,
 ): Uint8Array | undefined {
-  const bytes = orUndefined(() => borrowBytes(length));
-  if (bytes !== undefined) writeFrame(core, bytes);
-  return bytes;
-}
-
-function writeFrame(core: Core, bytes: Uint8Array): void {
+  const bytes = orUndefined(() => allocate(byteCount));
+  if (bytes === undefined) return undefined;
   const count = core.x.frameCount();
   let at = writeHeader(bytes, 0, ARRAY, count);
   for (let i = 0; i < count; i++) {
@@ -147,6 +117,7 @@ function writeFrame(core: Core, bytes: Uint8Array): void {
       copyBytes(core.u8, start, start + length, bytes, at),
     );
   }
+  return bytes;
 }
 
 /** The result, unless the machine has no room for it. */

@@ -25,58 +25,31 @@ const IDENTITIES_MAX = 1000;
 export class Identities {
   readonly #known = new Map<string, ClientIdentity>();
 
-  /** The one identity with these words. */
-  unify(identity: ClientIdentity): ClientIdentity {
-    const key = identity.join("\n");
-    const known = this.#known.get(key);
-    if (known !== undefined) return known;
-    if (this.#known.size >= IDENTITIES_MAX) this.#known.clear();
-    this.#known.set(key, identity);
-    return identity;
-  }
-}
-
-/** Makes the identity of one client, anew only when something has changed. */
-export class IdentityWriter {
-  readonly #client: Client;
-  readonly #version: () => number;
-  readonly #identities: Identities;
-  #identity: ClientIdentity = [];
-  #user: User | undefined = undefined;
-  #versionSeen = -1;
-  #db = 0;
-  #protocol = 0;
-  #name = "";
-  #isNoTouch = false;
-  #isNoLoop = false;
-
-  /** @param version another number whenever users may have other rights */
-  constructor(client: Client, version: () => number, identities: Identities) {
-    this.#client = client;
-    this.#version = version;
-    this.#identities = identities;
-  }
-
-  get(): ClientIdentity {
-    const { user, db, protocol, name, isNoTouch } = this.#client;
-    const isNoLoop = this.#client.tracking?.isNoLoop === true;
-    const version = this.#version();
-    const isSame = user === this.#user && version === this.#versionSeen &&
-      db === this.#db && protocol === this.#protocol && name === this.#name &&
-      isNoTouch === this.#isNoTouch && isNoLoop === this.#isNoLoop;
-    if (isSame) return this.#identity;
-    this.#user = user;
-    this.#versionSeen = version;
-    this.#db = db;
-    this.#protocol = protocol;
-    this.#name = name;
-    this.#isNoTouch = isNoTouch;
-    this.#isNoLoop = isNoLoop;
-    return this.#identity = this.#identities.unify([
-      ...[user.name, String(db), String(protocol), name],
-      ...[isNoTouch ? NO_TOUCH : "", rightsOf(user)],
-      ...isNoLoop ? [String(this.#client.id)] : [],
-    ]);
+  /**
+   * Returns a function for a client's present identity, which is made anew only after a change.
+   * @param access has another version whenever users may have other permissions
+   */
+  of(
+    client: Client,
+    access: { readonly version: number },
+  ): () => ClientIdentity {
+    let identity: ClientIdentity = [];
+    let seen: readonly unknown[] = [];
+    return () => {
+      const { user, db, protocol, name, isNoTouch, tracking } = client;
+      const isNoLoop = tracking?.isNoLoop === true;
+      const isSame = seen[0] === user && seen[1] === access.version &&
+        seen[2] === db &&
+        seen[3] === protocol && seen[4] === name && seen[5] === isNoTouch &&
+        seen[6] === isNoLoop;
+      if (isSame) return identity;
+      seen = [user, access.version, db, protocol, name, isNoTouch, isNoLoop];
+      const words = [user.name, String(db), String(protocol), name];
+      words.push(isNoTouch ? NO_TOUCH : "", rightsOf(user));
+      if (isNoLoop) words.push(String(client.id));
+      if (this.#known.size >= IDENTITIES_MAX) this.#known.clear();
+      return identity = this.#known.getOrInsert(words.join("\n"), words);
+    };
   }
 }
 
@@ -92,20 +65,15 @@ const USERS_MAX = 1000;
 
 /** Makes clients those of whom other nodes tell. */
 export class IdentityReader {
-  readonly #context: UserContext;
-  readonly #databases: number;
   readonly #users = new Map<string, User>();
 
-  constructor(context: UserContext, databases: number) {
-    this.#context = context;
-    this.#databases = databases;
-  }
+  constructor(readonly context: UserContext, readonly databases: number) {}
 
   /** Has a client be another. False if it cannot be that: there is no such database, for one. */
   apply(client: Client, identity: ClientIdentity): boolean {
     const [user, db, protocol, name, flags, rights] = identity;
     const isPossible = rights !== undefined && /^\d+$/.test(db) &&
-      Number(db) < this.#databases;
+      Number(db) < this.databases;
     if (!isPossible) return false;
     client.user = this.#userOf(user, rights);
     client.isAuthenticated = true;
@@ -117,13 +85,10 @@ export class IdentityReader {
   }
 
   #userOf(name: string, rights: string): User {
-    const key = `${name} ${rights}`;
-    let user = this.#users.get(key);
-    if (user === undefined) {
-      user = userWithRights(name, rights, this.#context);
-      if (this.#users.size >= USERS_MAX) this.#users.clear();
-      this.#users.set(key, user);
-    }
-    return user;
+    if (this.#users.size >= USERS_MAX) this.#users.clear();
+    return this.#users.getOrInsertComputed(
+      `${name} ${rights}`,
+      () => userWithRights(name, rights, this.context),
+    );
   }
 }

@@ -4,6 +4,7 @@
  * else, also anything malformed or incomplete, is left to the client's turn.
  */
 
+import { borrowBytes, copyBytes } from "../../../base/byte_pool.ts";
 import {
   FORWARDED_BYTES_MAX,
   FORWARDED_COMMANDS_MAX,
@@ -12,10 +13,10 @@ import { ARRAY } from "../../../base/resp/encoder.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { isArityWrong } from "../../../server/execution/malformed.ts";
-import type { ClusterMap } from "../cluster_map.ts";
-import type { Scatter } from "../scatter.ts";
+import { ForwardedRequest, type Pipeline } from "../pipeline.ts";
 import type { Server } from "../../../server/server.ts";
 
+const NOTHING = new Uint8Array(0);
 const SPECIAL = FLAG_BITS.blocking | FLAG_BITS.movablekeys;
 
 /** Whether a command with so many arguments has one key, its first argument, and never waits. */
@@ -31,43 +32,49 @@ export function isRepeatable({ flagBits }: CommandEntry): boolean {
   return (flagBits & FLAG_BITS.readonly) !== 0;
 }
 
-/** Moves the client's next commands from its query into a scatter. The frame is overwritten. */
+/** Moves the client's next commands from its query into its pipeline. The frame is overwritten. */
 export function readAhead(
   server: Server,
   client: Client,
-  scatter: Scatter,
-  map: ClusterMap,
+  pipeline: Pipeline,
 ): void {
-  const { core, core: { x }, lane, table: { entries } } = server;
-  const { left } = lane;
+  const { core, core: { x }, lane, lane: { left }, table: { entries } } =
+    server;
   const parser = x.laneState();
   const query = lane.position >>> 0;
-  const firstBytes = scatter.parts[0].byteCount;
-  const limit = Math.min(left, FORWARDED_BYTES_MAX - firstBytes);
-  const scratch = limit > 0 ? x.alloc(firstBytes + limit) >>> 0 : 0;
-  if (scratch === 0) return;
-  let start = 0;
+  const limit = Math.min(left, FORWARDED_BYTES_MAX - pipeline.bytes);
+  const map = pipeline.upstream.map();
+  const requests: ForwardedRequest[] = [];
+  let end = 0;
   // The parser would change an inline command in place.
   while (
-    start < limit && scatter.weight < FORWARDED_COMMANDS_MAX &&
-    core.u8[query + start] === ARRAY
+    end < limit && pipeline.weight < FORWARDED_COMMANDS_MAX &&
+    core.u8[query + end] === ARRAY
   ) {
-    const count = x.parse(parser, query + start, limit - start);
+    const count = x.parse(parser, query + end, limit - end);
     const id = count < 2 ? -1 : x.nameFind();
     if (id < 0 || !isPlain(server, client, entries[id], count)) break;
     const slot = x.keySlot(core.argPtr(1), core.argLength(1));
-    const node = map.leaderOf(slot);
-    if (node === undefined) break;
-    const length = x.parseConsumed();
+    if (map.leaderOf(slot) === undefined) break;
+    const request = new ForwardedRequest(
+      NOTHING,
+      slot,
+      isRepeatable(entries[id]),
+    );
+    request.start = end;
+    request.end = end += x.parseConsumed();
+    requests.push(request);
+    pipeline.add(request);
     client.lastCommand = entries[id];
-    scatter.add(node, length, slot, isRepeatable(entries[id]));
-    start += length;
+    client.commandsProcessed++;
   }
-  if (start < left) x.parserReset(parser);
-  x.laneInput(parser, query + start, left - start);
-  scatter.take(core, query, scratch);
-  x.free(scratch);
-  client.commandsProcessed += scatter.weight - 1;
+  if (end < left) x.parserReset(parser);
+  x.laneInput(parser, query + end, left - end);
+  if (end === 0) return;
+  const bytes = borrowBytes(end);
+  copyBytes(core.u8, query, query + end, bytes, 0);
+  for (const request of requests) request.bytes = bytes;
+  requests.at(-1)!.ownsBytes = true;
 }
 
 function isPlain(

@@ -6,15 +6,15 @@ import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import type { Obstacle } from "../../../framework/wait.ts";
-import { OutcomeUnknown, TOO_LARGE } from "../../transactions/errors.ts";
-import { NO_TOUCH, type Statement } from "../../transactions/statement.ts";
+import type { Server } from "../../../server/server.ts";
+import { TOO_LARGE } from "../../transactions/errors.ts";
+import type { Queued } from "../../transactions/node/batches.ts";
 import type {
   ClientTransactions,
   Running,
-  Watched,
 } from "../../transactions/node/client_transactions.ts";
-import { PackedStatement } from "../../transactions/packed_statement.ts";
 import { QueuedFieldsets } from "../../transactions/node/statement_fieldsets.ts";
+import { NO_TOUCH, type Statement } from "../../transactions/statement.ts";
 import {
   errorReply,
   readCommands,
@@ -24,30 +24,9 @@ import {
   NO_ARGUMENT_ROOM,
   SHORT_ARGUMENTS_BYTES,
 } from "../copy_budget.ts";
-import type { Upstream } from "../subrequests.ts";
-import { endWatch, RemoteWatches } from "../watches.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import {
-  frameArgumentBytes,
-  framePacked,
-  frameTexts,
-} from "./frame_request.ts";
-import { trackerOf } from "./remote_reads.ts";
-import type { Server } from "../../../server/server.ts";
-import type { Queued } from "../../transactions/node/batches.ts";
-
-/** The parts of the server that copying commands and replies needs. */
-type SpanningHost = Pick<
-  Server,
-  | "admission"
-  | "clock"
-  | "core"
-  | "executor"
-  | "heapRoom"
-  | "keyspace"
-  | "tracking"
-  | "watches"
->;
+import { frameArgumentBytes, frameTexts } from "./frame_request.ts";
+import { watchedBy } from "./remote_watches.ts";
 
 /** Bytes of the JavaScript heap for an argument, besides three copies of its own. */
 const ARGUMENT_BYTES = 200;
@@ -57,36 +36,24 @@ export type AfterFlush = () => Promise<void> | undefined;
 
 /** Copies commands out of the core as statements, and parks their client until the reply. */
 export class Spanning {
-  readonly #server: SpanningHost;
-  readonly #transactions: ClientTransactions;
-  readonly #budget: CopyBudget;
-  readonly #afterFlush: AfterFlush;
-
   constructor(
-    server: SpanningHost,
-    transactions: ClientTransactions,
-    budget: CopyBudget,
-    afterFlush: AfterFlush,
-  ) {
-    this.#budget = budget;
-    this.#server = server;
-    this.#transactions = transactions;
-    this.#afterFlush = afterFlush;
-  }
+    readonly server: Server,
+    readonly transactions: ClientTransactions,
+    readonly budget: CopyBudget,
+    readonly afterFlush: AfterFlush,
+  ) {}
 
   /** Where the command or EXEC in the current frame waits for memory, if it has to. */
   queueFor(client: Client): Obstacle | undefined {
-    if (!this.#budget.hasArguments) return undefined;
-    return this.#budget.queueFor(
-      client.inMulti
-        ? client.multiBytes
-        : frameArgumentBytes(this.#server.core),
+    if (!this.budget.hasArguments) return undefined;
+    return this.budget.queueFor(
+      client.inMulti ? client.multiBytes : frameArgumentBytes(this.server.core),
     );
   }
 
   /** Whether a command may follow the client's transactions that are under way. */
   mayFollow({ client, running }: ClientCommands, entry: CommandEntry): boolean {
-    const kind = this.#transactions.kindOf(client, entry);
+    const kind = this.transactions.kindOf(client, entry);
     return running?.member?.takes(kind) === true;
   }
 
@@ -102,16 +69,11 @@ export class Spanning {
     slots?: readonly number[],
   ): void {
     const running = this.#start(state, entry, slots);
-    if (!state.hasPipelined) running.member?.gathering.arrive(state.timing);
-    if (isPipelined && (running.member !== undefined || state.hasPipelined)) {
-      const { client } = state;
-      const wantsReply = this.#server.executor.noteForwarded(client, entry);
-      const take = state.addPipelined(running);
-      running.reply.then(
-        (reply) => take(wantsReply ? reply : ""),
-        (error) => lose(client, error),
-      );
-    } else this.#reply(state, entry, running);
+    const { hasPipelined, pipeline: { timing } } = state;
+    if (!hasPipelined) running.member?.gathering.arrive(timing);
+    if (isPipelined && (running.member !== undefined || hasPipelined)) {
+      state.addPipelined(entry, running);
+    } else state.waitFor(entry, running);
   }
 
   #start(
@@ -119,33 +81,28 @@ export class Spanning {
     entry: CommandEntry,
     slots: readonly number[] | undefined,
   ): Running {
-    const { clock, core } = this.#server;
-    const { waitsUntilMs } = client;
+    const { core } = this.server;
     const bytes = frameArgumentBytes(core);
     const problem = this.#problemWith(bytes, core.x.frameCount());
     if (problem !== undefined) return failed(problem, running);
-    const packed = slots && framePacked(core);
-    const statement = packed === undefined
-      ? statementOf(client, entry, frameTexts(core), client.db)
-      : new PackedStatement(
-        settingsOf(client, entry, slots),
-        core.x.frameCount(),
-        packed,
-      );
-    const refusal = this.#transactions.refusal(client, statement, entry);
+    const statement = statementOf(
+      client,
+      entry,
+      frameTexts(core),
+      client.db,
+      slots,
+    );
+    const refusal = this.transactions.refusal(client, statement, entry);
     if (refusal !== undefined) return failed(refusal, running);
-    const untilMs = waitsUntilMs === undefined
-      ? undefined
-      : clock.monotonicMs() + waitsUntilMs - clock.nowMs();
-    const started = this.#transactions.command(
+    const started = this.transactions.command(
       client,
       statement,
-      untilMs,
+      deadlineOf(this.server, client),
       running?.member,
     );
     // Nobody must wait for a blocked client, which has only keys.
     if ((entry.flagBits & FLAG_BITS.blocking) === 0) {
-      this.#budget.holdArguments(bytes, started.reply);
+      this.budget.holdArguments(bytes, started.reply);
     }
     return this.#withFlush(entry, statement.db, started);
   }
@@ -155,7 +112,7 @@ export class Spanning {
     const reachesFirst = db === 0 || traits.usesAllDatabases;
     if (traits.removes !== "all keys" || !reachesFirst) return running;
     const reply = running.reply.then(async (text) => {
-      if (text.startsWith("+")) await this.#afterFlush();
+      if (text.startsWith("+")) await this.afterFlush();
       return text;
     });
     return { ...running, reply };
@@ -164,26 +121,21 @@ export class Spanning {
   /** Runs the client's queued commands. */
   exec(state: ClientCommands, entry: CommandEntry): void {
     const { client } = state;
-    const end = (): void => this.#server.executor.discardTransaction(client);
+    const end = (): void => this.server.executor.discardTransaction(client);
     const queue = this.#queueOf(client);
-    if (typeof queue !== "string") {
-      const watched = this.#watchedBy(state);
-      const running = this.#transactions.exec(client, queue, watched, end);
-      this.#budget.holdArguments(client.multiBytes, running.reply);
-      running.member?.gathering.arrive(state.timing);
-      return this.#reply(state, entry, running);
+    if (typeof queue === "string") {
+      state.waitFor(entry, failed(execAbort(queue)));
+      return end();
     }
-    this.#reply(state, entry, failed(execAbort(queue)));
-    end();
-  }
-
-  /** Has the keys of the WATCH in the current frame watched in their shards. */
-  watch(state: ClientCommands, entry: CommandEntry, parts: Upstream): void {
-    const { core } = this.#server;
-    const keys = frameTexts(core).slice(1)
-      .map((name) => ({ name, slot: core.slotOf(name) }));
-    const reply = (state.watches ??= new RemoteWatches(parts)).watch(keys);
-    this.#reply(state, entry, { reply, unblock: () => {}, cancel: () => {} });
+    const running = this.transactions.exec(
+      client,
+      queue,
+      watchedBy(state),
+      end,
+    );
+    this.budget.holdArguments(client.multiBytes, running.reply);
+    running.member?.gathering.arrive(state.pipeline.timing);
+    state.waitFor(entry, running);
   }
 
   /**
@@ -199,7 +151,7 @@ export class Spanning {
     const { client } = state;
     return this.#instead(state, bytes, ([args]) => {
       const statement = statementOf(client, entry, args, client.db);
-      return this.#transactions.command(client, statement, untilMs);
+      return this.transactions.command(client, statement, untilMs);
     });
   }
 
@@ -217,7 +169,7 @@ export class Spanning {
         db = this.#databaseAfter(entry, statement);
         return statement;
       });
-      return this.#transactions.exec(client, queue, undefined, () => {});
+      return this.transactions.exec(client, queue, undefined, () => {});
     });
   }
 
@@ -240,17 +192,17 @@ export class Spanning {
   /** Why so many bytes and arguments are not copied out of the core. */
   #problemWith(bytes: number, count: number): string | undefined {
     if (bytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
-    if (bytes > SHORT_ARGUMENTS_BYTES && bytes > this.#budget.bytesMax) {
+    if (bytes > SHORT_ARGUMENTS_BYTES && bytes > this.budget.bytesMax) {
       return NO_ARGUMENT_ROOM;
     }
-    return this.#server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
+    return this.server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
       ? undefined
       : OUT_OF_MEMORY;
   }
 
   /** The client's queued commands; a string is the reason why there are none. */
   #queueOf(client: Client): Queued[] | string {
-    const { core, core: { x }, admission } = this.#server;
+    const { core, core: { x }, admission } = this.server;
     const tooMuch = this.#problemWith(client.multiBytes, 0);
     if (tooMuch !== undefined) return tooMuch;
     if (x.framePush() === 0) return OUT_OF_MEMORY;
@@ -266,7 +218,7 @@ export class Spanning {
         const statement = statementOf(client, entry, frameTexts(core), db);
         // Rules may have changed since it was queued.
         const refusal = admission.forExec(client, entry) ??
-          this.#transactions.refusal(client, statement, entry);
+          this.transactions.refusal(client, statement, entry);
         queue.push(refusal ?? fieldsets.next(statement, entry.traits));
         if (refusal === undefined) db = this.#databaseAfter(entry, statement);
       }
@@ -278,81 +230,32 @@ export class Spanning {
 
   #databaseAfter({ traits }: CommandEntry, { args, db }: Statement): number {
     const isValid = traits.selectsDatabase && /^(0|[1-9]\d*)$/.test(args[1]) &&
-      Number(args[1]) < this.#server.keyspace.databases;
+      Number(args[1]) < this.server.keyspace.databases;
     return isValid ? Number(args[1]) : db;
   }
+}
 
-  #watchedBy(state: ClientCommands): Watched | undefined {
-    const { client, pipeline, transaction, watches } = state;
-    const nodes = transaction!.watched;
-    if (nodes.size === 0) return undefined;
-    return {
-      slots: [...nodes.keys()],
-      isUnchanged: async (leaderOf) => {
-        // A node does not see the changes of keys that have left it.
-        if ([...nodes].some(([slot, node]) => leaderOf(slot) !== node)) {
-          return false;
-        }
-        const results = await Promise.all([
-          endWatch(pipeline),
-          watches?.isUnchanged() ?? true,
-        ]);
-        return !results.includes(false) && !client.isDirtyCas &&
-          !this.#server.watches.anyExpired(client);
-      },
-    };
-  }
-
-  /** Holds the client until the reply is there. Its command is in the current frame. */
-  #reply(state: ClientCommands, entry: CommandEntry, running: Running): void {
-    const { client } = state;
-    const wantsReply = this.#server.executor.noteForwarded(client, entry);
-    const afterReply = trackerOf(this.#server, client, entry);
-    state.running = running;
-    state.beginWait((entry.flagBits & FLAG_BITS.blocking) !== 0);
-    running.reply.then((reply) => {
-      state.running = undefined;
-      state.timing.answer();
-      if (client.isClosed) return;
-      if (wantsReply) state.writeText(reply);
-      afterReply?.();
-      state.noteReplied();
-      client.port.flush();
-      state.endWait();
-    }, (error) => {
-      state.running = undefined;
-      lose(client, error);
-    });
-  }
+/** When the wait of a client's command ends, on the monotonic clock, if it has waited before. */
+export function deadlineOf(
+  { clock }: Server,
+  { waitsUntilMs }: Client,
+): number | undefined {
+  if (waitsUntilMs === undefined) return undefined;
+  return clock.monotonicMs() + waitsUntilMs - clock.nowMs();
 }
 
 function statementOf(
-  client: Client,
-  entry: CommandEntry,
+  { protocol, isNoTouch }: Client,
+  { fullName: name }: CommandEntry,
   args: readonly string[],
   db: number,
-): Statement {
-  const { name, protocol, flags } = settingsOf(client, entry);
-  return { name, args, db, protocol, flags };
-}
-
-function settingsOf(
-  { db, protocol, isNoTouch }: Client,
-  { fullName: name }: CommandEntry,
   slots?: readonly number[],
-): Omit<Statement, "args"> {
+): Statement {
   const flags = isNoTouch ? NO_TOUCH : 0;
-  return { name, db, protocol: protocol === 3 ? 3 : 2, flags, slots };
+  return { name, args, db, protocol: protocol === 3 ? 3 : 2, flags, slots };
 }
 
 /** @param before the transaction that it follows, which the client must still be able to cancel */
-function failed(text: string, before?: Running): Running {
-  const reply = Promise.resolve(errorReply(text));
-  return { unblock: () => {}, cancel: () => {}, ...before, reply };
-}
-
-/** Closes a client whose command has an unknown outcome. */
-export function lose({ port }: Client, error: unknown): void {
-  if (!(error instanceof OutcomeUnknown)) throw error;
-  port.close();
+function failed(text: string, before?: Running<unknown>): Running {
+  return { ...before, reply: Promise.resolve(errorReply(text)) };
 }

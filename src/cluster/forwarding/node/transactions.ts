@@ -3,9 +3,10 @@
  * they are checked, and sent whole by EXEC; keys are watched where they are.
  */
 
-import { concatenated, toBytes } from "../../../base/byte_string.ts";
+import { concatenated, fromBytes } from "../../../base/byte_string.ts";
 import { frameOf } from "../../../base/resp/encoder.ts";
 import type { ClusterMap } from "../cluster_map.ts";
+import { ForwardedRequest } from "../pipeline.ts";
 import { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../framework/client.ts";
 import {
@@ -17,6 +18,7 @@ import type { Core } from "../../../core/mod.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { inlineFieldset } from "./forwarded_fieldsets.ts";
 import { FrameRequest } from "./frame_request.ts";
+import { nullArrayReply } from "../../transactions/statements/resp.ts";
 import { QueuedScripts } from "./queued_scripts.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
@@ -25,8 +27,6 @@ import type { Server } from "../../../server/server.ts";
 const MOVABLE_WRITE = FLAG_BITS.movablekeys | FLAG_BITS.write;
 
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
-const ARRAY = 0x2a;
-const MINUS = 0x2d;
 
 /** In the place of a command for which there is no memory: it makes EXEC fail. */
 const UNKNOWN = frameOf(["OUT-OF-MEMORY"]);
@@ -97,7 +97,7 @@ export function isExecElsewhere(
   map: ClusterMap,
   isRefused: boolean,
 ): boolean {
-  const { client, pipeline } = state;
+  const { client, pipeline: { watches } } = state;
   if (client.multiFailed) {
     // Nothing will run, so a replica must not refuse EXEC for the queued writes.
     client.queueFlags &= ~CHANGE_FLAGS;
@@ -107,30 +107,19 @@ export function isExecElsewhere(
   const isElsewhere = isRefused || runsElsewhere(state, map);
   // Keys that are watched somewhere else than the transaction runs by now may have
   // changed without anybody noticing.
-  const isUnwatched = isElsewhere
-    ? client.watched.length > 0
-    : pipeline.isWatching;
-  if (isUnwatched) client.isDirtyCas = true;
+  const isApart = isElsewhere
+    ? client.watched.length > 0 || watches.nodes.length > 1
+    : watches.nodes.length > 0;
+  if (isApart || watches.isLost) client.isDirtyCas = true;
   return isElsewhere;
 }
 
-/** Ends a transaction for another node that is not run, because of a watched key. */
-export function dropTransaction(
-  { executor }: Server,
-  state: ClientCommands,
-  entry: CommandEntry,
-): void {
-  const wantsReply = executor.noteForwarded(state.client, entry);
-  executor.discardTransaction(state.client);
-  if (wantsReply) state.writeUnwatched();
-}
-
 /**
- * Sends what is queued to the node that runs it, and ends the transaction here.
+ * Sends what is queued to the node that runs it, unless a watched key has changed, and ends the
+ * transaction here.
  * @param instead runs its commands if their keys turn out to be in several shards
  */
 export function runTransaction(
-  server: Server,
   state: ClientCommands,
   entry: CommandEntry,
   instead: (
@@ -138,43 +127,50 @@ export function runTransaction(
     bytes: Uint8Array,
   ) => Promise<Uint8Array>,
 ): void {
-  const { client, pipeline } = state;
-  const { queue } = client;
+  const { client, client: { queue, queueDb: db }, pipeline, server } = state;
   const { slot, others, watched } = state.transaction!;
+  const wantsReply = server.executor.noteForwarded(client, entry);
+  const unwatchedReply = nullArrayReply(client.protocol);
+  if (client.isDirtyCas) {
+    server.executor.discardTransaction(client);
+    if (wantsReply) state.write(unwatchedReply);
+    return;
+  }
   // Keys that are watched elsewhere still count there.
   state.transaction = undefined;
+  const watcher = watched.size > 0 ? pipeline.watches.nodes.at(0) : undefined;
   const isRepeatable = (client.queueFlags & CHANGE_FLAGS) === 0;
-  const wantsReply = server.executor.noteForwarded(client, entry);
   const commands = queuedCommands(server, client);
   const invalidate = trackerOf(server, client, entry);
-  const db = client.queueDb;
   server.executor.discardTransaction(client);
-  pipeline.add({
-    bytes: concatenated(commands),
-    target: slot!,
-    others,
-    replyCount: commands.length,
-    isRepeatable,
-    watch: "ends",
-    // Watched keys that have moved count as changed.
-    whenApart: ({ bytes }) =>
-      watched.size > 0
-        ? Promise.resolve(
-          toBytes(client.protocol === 3 ? "_\r\n" : "*-1\r\n"),
-        )
-        : instead(queue.map(({ entry }) => entry), bytes),
-    onUnwatched: () => {
-      if (wantsReply) state.writeUnwatched();
-    },
-    changesClient: db !== undefined,
-    sink: state.sink(wantsReply, ([kind, sign]) => {
-      const isRun = kind === ARRAY && sign !== MINUS;
-      if (isRun && db !== undefined) client.db = db;
-      invalidate?.();
-    }),
+  let start = "";
+  const sink = state.sink(wantsReply, () => {
+    if (db !== undefined && /^\*\d/.test(start)) client.db = db;
+    invalidate?.();
   });
+  pipeline.add(
+    new ForwardedRequest(
+      concatenated(commands),
+      watcher ?? slot!,
+      isRepeatable,
+      {
+        others,
+        replyCount: commands.length,
+        watch: watcher === undefined ? undefined : { unwatchedReply },
+        // Watched keys that have moved count as changed.
+        whenApart: watcher === undefined
+          ? ({ bytes }) => instead(queue.map(({ entry }) => entry), bytes)
+          : undefined,
+        changesClient: db !== undefined,
+        sink: (bytes, isComplete) => {
+          if (start.length < 2) start += fromBytes(bytes.subarray(0, 2));
+          sink(bytes, isComplete);
+        },
+      },
+    ),
+  );
   // Its next commands depend on the database that it has selected.
-  if (db !== undefined && pipeline.isBusy) state.hold();
+  if (db !== undefined) state.replyBehind();
 }
 
 /** From MULTI to EXEC, as RESP. */

@@ -1,16 +1,18 @@
 /** Gathers clients' cross-shard commands and EXECs into transactions that run many at once. */
 
-import { defer } from "../../../base/defer.ts";
-import type { Clock } from "../../../base/interfaces.ts";
 import type { Client } from "../../../framework/client.ts";
-import { OutOfMemory } from "../../../keyspace/mod.ts";
-import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
-import { CANCELLED, type Coordinator, Job } from "../coordinator.ts";
-import { OutcomeUnknown, Refusal, TOO_LARGE } from "../errors.ts";
-import { Gathering } from "../gathering.ts";
-import type { Statement } from "../statement.ts";
-import { bytesOf } from "../packed_statement.ts";
 import { NO_ROOM } from "../../forwarding/copy_budget.ts";
+import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
+import { type Coordinator, Job } from "../coordinator.ts";
+import {
+  CANCELLED,
+  isFailure,
+  OutcomeUnknown,
+  Refusal,
+  TOO_LARGE,
+} from "../errors.ts";
+import { Gathering, type GatheringParts } from "../gathering.ts";
+import { bytesOf, type Statement } from "../statement.ts";
 
 /** A command of an EXEC; a string is the error that it gets instead of being run. */
 export type Queued = Statement | string;
@@ -94,26 +96,19 @@ export class Member {
 
 /** Has reads run without locks first (T12), and everything else in batches that lock. */
 export class Batches {
-  readonly #run: UnitRunner;
   readonly #reads: Batcher<Member>;
   readonly #writes: Batcher<Member>;
 
   constructor(
-    clock: Pick<Clock, "monotonicMs">,
+    timers: GatheringParts,
     coordinator: Coordinator,
-    run: UnitRunner,
+    readonly run: UnitRunner,
   ) {
-    const parts = {
-      monotonicMs: () => clock.monotonicMs(),
-      batchTimeoutMs: () => coordinator.batchTimeoutMs,
-      later: defer,
-      together: (members: Member[], job: Job) => this.#together(members, job),
-    };
-    this.#run = run;
+    const parts = { coordinator, together: this.#together.bind(this) };
     this.#reads = new Batcher({
       ...parts,
       kind: "read",
-      gathering: new Gathering(coordinator.gatheringParts, "one round trip"),
+      gathering: new Gathering(timers, "one round trip"),
       alone: (member, reason) =>
         reason?.message === TOO_LARGE || reason?.message === NO_ROOM
           ? this.#alone(member, true)
@@ -122,7 +117,7 @@ export class Batches {
     this.#writes = new Batcher({
       ...parts,
       kind: "run",
-      gathering: new Gathering(coordinator.gatheringParts, "locks"),
+      gathering: new Gathering(timers, "locks"),
       alone: (member) => this.#alone(member),
     });
   }
@@ -130,7 +125,7 @@ export class Batches {
   /** A new member, to which the caller adds a unit at once. */
   join(kind: Member["kind"]): Member {
     const batcher = kind === "read" ? this.#reads : this.#writes;
-    const member = new Member(kind, batcher.gathering);
+    const member = new Member(kind, batcher.parts.gathering);
     batcher.add(member);
     return member;
   }
@@ -152,7 +147,7 @@ export class Batches {
     if (units.length === 1 && job.kind === "run") job.failsFast = false;
     let results: (Replies | "stale")[];
     try {
-      results = await this.#run(job, units);
+      results = await this.run(job, units);
     } catch (error) {
       const isFinal = error instanceof OutcomeUnknown ||
         !job.failsFast && isFailure(error);
@@ -182,7 +177,7 @@ export class Batches {
       try {
         const job = member.job = new Job();
         job.isLong = isLong;
-        const [replies] = await this.#run(job, [member.units[0]]);
+        const [replies] = await this.run(job, [member.units[0]]);
         member.shift().resolve(replies as Replies);
       } catch (error) {
         if (isFailure(error)) member.shift().reject(error);
@@ -190,8 +185,4 @@ export class Batches {
       }
     }
   }
-}
-
-function isFailure(error: unknown): boolean {
-  return error instanceof Refusal || error instanceof OutOfMemory;
 }

@@ -10,12 +10,13 @@ import {
 } from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
-import { OutOfMemory } from "../../../keyspace/mod.ts";
+import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
 import {
   BLOCKED,
   HAS_WAITER,
+  isFailure,
   Refusal,
   TOO_LARGE,
   TOO_SLOW,
@@ -29,8 +30,8 @@ import {
 import { execute, probe } from "../statements/execute.ts";
 import { sortLookupsOf } from "../statements/gather.ts";
 import { narrowed } from "../statements/pops.ts";
-import { errorReply } from "../statements/resp.ts";
-import { Waiter, type Waiters } from "../waiters.ts";
+import { errorReply, nullArrayReply } from "../statements/resp.ts";
+import { Waiter } from "../waiters.ts";
 import { RelayedScript } from "./relayed_script.ts";
 import { context as executionContext } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
@@ -43,25 +44,24 @@ import {
   type Unit,
 } from "./batches.ts";
 import { KeyPrefixes } from "../key_prefixes.ts";
-import { argumentOf, countOf } from "../packed_statement.ts";
 import { adviceFor, ScriptRates } from "../script_rates.ts";
 import { visibleReply } from "./visible_keys.ts";
 
 /** The keys that a client watches. */
 export interface Watched {
   readonly slots: Iterable<number>;
-  /** To be called once, while the slots are locked at the leaders that `leaderOf` names. */
-  isUnchanged(leaderOf: (slot: number) => string | undefined): Promise<boolean>;
+  /** To be called once, while the slots are locked at the leaders that the map names. */
+  isUnchanged(map: ClusterMap): Promise<boolean>;
 }
 
-/** A transaction under way for a client. */
-export interface Running {
+/** Work that is under way for a client. */
+export interface Running<Reply = string> {
   /** RESP. Rejects with `OutcomeUnknown`. */
-  readonly reply: Promise<string>;
+  readonly reply: Promise<Reply>;
   /** Ends the wait of a blocking command. */
-  unblock(reason: "timeout" | "error"): void;
+  unblock?(reason: "timeout" | "error"): void;
   /** The client has gone. */
-  cancel(): void;
+  cancel?(): void;
   /** Present if it is batched, so that the client's next commands may follow it. */
   readonly member?: Member | undefined;
 }
@@ -89,26 +89,20 @@ const UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 export class ClientTransactions {
   readonly prefixes: KeyPrefixes = new KeyPrefixes();
   readonly scripts: ScriptRates;
+  /** By ID. */
+  readonly waiters: Map<string, Waiter> = new Map();
   readonly #batches: Batches;
-  readonly #server: Server;
-  readonly #detached: DetachedExecutor;
-  readonly #coordinator: Coordinator;
-  readonly #waiters: Waiters;
   readonly #facts: CommandFacts;
   /** Clients whose last blocking command did not have to wait. Their next one skips the probe. */
   readonly #busyWorkers = new WeakSet<Client>();
 
   constructor(
-    server: Server,
-    detached: DetachedExecutor,
-    coordinator: Coordinator,
-    waiters: Waiters,
+    readonly server: Server,
+    readonly detached: DetachedExecutor,
+    readonly coordinator: Coordinator,
+    readonly self: () => string,
   ) {
     const { core } = server;
-    this.#server = server;
-    this.#detached = detached;
-    this.#coordinator = coordinator;
-    this.#waiters = waiters;
     this.scripts = new ScriptRates(
       () => server.clock.monotonicMs(),
       (prefix, rate) => {
@@ -118,7 +112,7 @@ export class ClientTransactions {
         );
       },
     );
-    this.#batches = new Batches(server.clock, coordinator, this.#runUnits);
+    this.#batches = new Batches(server, coordinator, this.#runUnits);
     this.#facts = {
       databases: server.keyspace.databases,
       traitsOf: ({ name }) => detached.entryOf(name)!.traits,
@@ -145,7 +139,7 @@ export class ClientTransactions {
     if (!entry.traits.followsPatterns) return undefined;
     const option = sortLookupsOf(entry.traits, statement.args).at(0)?.[0];
     if (option === undefined) return undefined;
-    if (this.#server.access.mayReadAllKeys(client, entry)) return undefined;
+    if (this.server.access.mayReadAllKeys(client, entry)) return undefined;
     return `ERR ${
       upperCase(option)
     } option of SORT denied due to insufficient ACL permissions.`;
@@ -163,7 +157,7 @@ export class ClientTransactions {
     const isApart = client.tracking !== undefined || traits.usesAllKeys ||
       (flagBits & FLAG_BITS.blocking) !== 0;
     if (isApart) return undefined;
-    const { hasOpenSlots } = this.#coordinator.map;
+    const { hasOpenSlots } = this.coordinator.parts.map();
     const mayLock = (flagBits & CHANGE_FLAGS) !== 0 || traits.followsPatterns ||
       traits.script !== undefined;
     return !hasOpenSlots && !mayLock ? "read" : "run";
@@ -180,7 +174,7 @@ export class ClientTransactions {
     untilMs?: number,
     after?: Member,
   ): Running {
-    const entry = this.#detached.entryOf(statement.name)!;
+    const entry = this.detached.entryOf(statement.name)!;
     // Without keys it is malformed, and its handler on this node says how.
     if (
       (entry.flagBits & FLAG_BITS.blocking) !== 0 && this.#isRelayed(statement)
@@ -188,40 +182,54 @@ export class ClientTransactions {
       return this.#blocking(client, statement, untilMs);
     }
     const kind = this.kindOf(client, entry);
-    const { replies, cancel, member } = this.#submit(
+    const running = this.#submit(
       { client, queue: [statement] },
       after ?? (kind && this.#batches.join(kind)),
     );
-    const reply = replies.then(
+    const reply = running.reply.then(
       ([reply]) => this.#counted(reply) ?? this.#runHere(client, statement),
       (error) => this.#failure(error),
     );
-    return { reply, unblock: ignore, cancel, member };
+    return { reply, cancel: running.cancel, member: running.member };
   }
 
   /** Has a unit run with the others of a member's batch, or else in a transaction of its own. */
   #submit(
     unit: Unit,
     member: Member | undefined,
-  ): Pick<Running, "cancel" | "member"> & { replies: Promise<Replies> } {
+    watched?: Watched,
+  ): Running<Replies> {
     this.#notePrefix(unit.queue);
     if (member !== undefined) {
-      const replies = member.add(unit, unit.queue.some(this.#isScript));
-      return { replies, cancel: () => member.cancel(), member };
+      const reply = member.add(unit, unit.queue.some(this.#isScript));
+      return { reply, cancel: () => member.cancel(), member };
     }
     const job = this.#jobOf(unit.client);
-    const replies = this.#runUnits(job, [unit]).then(([one]) => one as Replies);
-    return { replies, cancel: () => job.cancel() };
+    let isChecked = false;
+    const reply = this.#run(job, async (attempt) => {
+      const { transaction } = attempt.context;
+      if (isChecked) throw new WatchBroken();
+      for (const slot of watched?.slots ?? []) transaction.lock(slot, "shared");
+      const [replies] = await this.#sequence(attempt, [unit], !watched);
+      if (watched === undefined) return replies;
+      await transaction.run([]);
+      isChecked = true;
+      if (await transaction.race(watched.isUnchanged(transaction.map))) {
+        return replies;
+      }
+      throw new WatchBroken();
+    });
+    return { reply, cancel: () => job.cancel() };
   }
 
   /** Counts the first key, which stands for the others. */
   #notePrefix(queue: readonly Queued[]): void {
     for (const one of queue) {
       if (typeof one === "string") continue;
-      const at = this.#detached.entryOf(one.name)!.firstKey ||
+      const at = this.detached.entryOf(one.name)!.firstKey ||
         this.#facts.keysOf(one)[0]?.index;
-      if (!(at < countOf(one))) continue;
-      const key = argumentOf(one, at);
+      const key = one.args[at];
+      if (key === undefined) continue;
       if (this.#isScript(one)) this.scripts.note(key);
       return this.prefixes.note(key);
     }
@@ -258,53 +266,34 @@ export class ClientTransactions {
     onEnd: () => void,
   ): Running {
     const unit = { client, queue };
-    const { replies, cancel, member } = watched === undefined
-      ? this.#submit(unit, this.#memberFor(unit))
-      : this.#runWatched(unit, watched);
-    const reply = replies.finally(onEnd).then(async (replies) => {
+    const running = this.#submit(
+      unit,
+      watched ? undefined : this.#memberFor(unit),
+      watched,
+    );
+    const reply = running.reply.finally(onEnd).then(async (replies) => {
       let whole = `*${queue.length}\r\n`;
       for (const [at, reply] of this.#counted(replies).entries()) {
         whole += reply ?? await this.#runHere(client, queue[at] as Statement);
       }
       return whole;
     }, (error) => this.#failure(error, client.protocol));
-    return { reply, unblock: ignore, cancel, member };
+    return { ...running, reply };
   }
 
   #memberFor({ client, queue }: Unit): Member | undefined {
     let kind: Member["kind"] = "read";
     for (const one of queue) {
       if (typeof one === "string") continue;
-      const own = this.kindOf(client, this.#detached.entryOf(one.name)!);
+      const own = this.kindOf(client, this.detached.entryOf(one.name)!);
       if (own === undefined) return undefined;
       if (own === "run") kind = own;
     }
     return this.#batches.join(kind);
   }
 
-  #runWatched(
-    unit: Unit,
-    watched: Watched,
-  ): Pick<Running, "cancel" | "member"> & { replies: Promise<Replies> } {
-    const job = this.#jobOf(unit.client);
-    let isChecked = false;
-    this.#notePrefix(unit.queue);
-    const replies = this.#run(job, async (attempt) => {
-      const { transaction } = attempt.context;
-      if (isChecked) throw new WatchBroken();
-      for (const slot of watched.slots) transaction.lock(slot, "shared");
-      const [replies] = await this.#sequence(attempt, [unit], false);
-      await transaction.run([]);
-      isChecked = true;
-      const leaderOf = (slot: number) => transaction.map.leaderOf(slot);
-      if (await transaction.race(watched.isUnchanged(leaderOf))) return replies;
-      throw new WatchBroken();
-    });
-    return { replies, cancel: () => job.cancel() };
-  }
-
   #counted<Value>(value: Value): Value {
-    this.#coordinator.metrics.committed++;
+    this.coordinator.metrics.committed++;
     return value;
   }
 
@@ -313,28 +302,25 @@ export class ClientTransactions {
    * @param protocol that of the client, if the transaction is an EXEC
    */
   #failure(error: unknown, protocol?: number): string {
-    this.#coordinator.metrics.failed++;
-    if (error instanceof WatchBroken) {
-      return protocol === 3 ? "_\r\n" : "*-1\r\n";
-    }
+    this.coordinator.metrics.failed++;
+    if (error instanceof WatchBroken) return nullArrayReply(protocol!);
     return this.#errorOf(error, protocol !== undefined);
   }
 
   #errorOf(error: unknown, isExec = false): string {
-    const isKnown = error instanceof Refusal || error instanceof OutOfMemory;
-    if (!isKnown) throw error;
+    if (!isFailure(error)) throw error;
     const text = error instanceof Refusal ? error.message : OUT_OF_MEMORY;
     const whole = isExec && !/^(CLUSTERDOWN|TRYAGAIN) /.test(text)
       ? execAbort(text)
       : text;
-    this.#server.stats.countError(whole);
+    this.server.stats.countError(whole);
     return errorReply(whole);
   }
 
   #jobOf(client: Client, waiter?: Waiter): Job {
     const job = new Job("run", waiter);
     if (client.tracking?.isNoLoop) {
-      job.author = { node: this.#coordinator.node, id: client.id };
+      job.author = { node: this.self(), id: client.id };
     }
     return job;
   }
@@ -344,12 +330,12 @@ export class ClientTransactions {
     body: (attempt: Attempt) => Promise<Value>,
   ): Promise<Value> {
     let messages: (() => void)[] = [];
-    const value = await this.#coordinator.run(job, (transaction) => {
+    const value = await this.coordinator.run(job, (transaction) => {
       const context = new Context(transaction, this.#facts);
       return body({ job, context, messages: messages = [] });
     });
     if (messages.length > 0) {
-      await new Promise<void>(this.#server.whenSettled);
+      await new Promise<void>(this.server.whenSettled);
       for (const deliver of messages) deliver();
     }
     return value;
@@ -370,7 +356,7 @@ export class ClientTransactions {
     units: readonly Unit[],
     isLast: boolean,
   ): Promise<Replies[]> {
-    const { clock, random } = this.#server;
+    const { clock, random } = this.server;
     const { context } = attempt;
     const all: Replies[] = [];
     const statements: Statement[] = [];
@@ -424,12 +410,12 @@ export class ClientTransactions {
     client: Client,
     statement: Statement,
   ): Promise<string> {
-    const { config, random } = this.#server;
+    const { config, random } = this.server;
     const { transaction } = context;
     const savepoint = transaction.savepoint();
     const published = messages.length;
     const track = client.tracking && this.#readTracker(client, statement);
-    const script = new RelayedScript(this.#server, this.#detached, {
+    const script = new RelayedScript(this.server, this.detached, {
       caller: client,
       untilMs: job.untilMs,
       messages,
@@ -464,17 +450,17 @@ export class ClientTransactions {
         .flatMap(keysOf).filter((key) => known.size < known.add(key).size);
       if (keys.length === 0 || client.tracking === undefined) return;
       client.forwarded!.afterReply(
-        this.#server.tracking.undeclaredTracker(client, keys),
+        this.server.tracking.undeclaredTracker(client, keys),
       );
     };
   }
 
   /** Runs a command without keys for its client. */
   async #runHere(client: Client, { name, args }: Statement): Promise<string> {
-    const { effects, turns, whenSettled } = this.#server;
+    const { effects, turns, whenSettled } = this.server;
     await new Promise<void>(whenSettled);
     if (client.isClosed) return "";
-    const detached = this.#detached;
+    const detached = this.detached;
     turns.tick();
     try {
       return detached.inFrame(() => {
@@ -494,11 +480,11 @@ export class ClientTransactions {
   }
 
   #blocking(client: Client, statement: Statement, untilMs?: number): Running {
-    const waiter = new Waiter(this.#coordinator.newId(), this.#server.clock);
+    const waiter = new Waiter(this.coordinator.newId(), this.server.clock);
     const job = this.#jobOf(client, waiter);
     this.#notePrefix([statement]);
     const flags = statement.flags | MAY_BLOCK;
-    this.#waiters.add(waiter);
+    this.waiters.set(waiter.id, waiter);
     const reply = this.#serve(
       client,
       job,
@@ -507,7 +493,12 @@ export class ClientTransactions {
       untilMs,
     )
       .catch((error) => this.#failure(error))
-      .finally(() => this.#waiters.remove(waiter));
+      .finally(() => {
+        this.waiters.delete(waiter.id);
+        for (const channel of waiter.channels) {
+          channel.tell("unwait", waiter.id);
+        }
+      });
     const cancel = (): void => {
       job.cancel();
       waiter.end("error");
@@ -518,10 +509,10 @@ export class ClientTransactions {
   /** Throws `Refusal` if the client's user has lost a permission while its command was blocked. */
   #checkPermissions(client: Client, { name, args }: Statement): void {
     if (client.isClosed) return;
-    const detached = this.#detached;
+    const detached = this.detached;
     const refusal = detached.inFrame(() => {
       detached.load(args);
-      return this.#server.access.refusal(client, detached.entryOf(name)!);
+      return this.server.access.refusal(client, detached.entryOf(name)!);
     });
     if (refusal !== undefined) throw new Refusal(refusal);
   }
@@ -533,7 +524,7 @@ export class ClientTransactions {
     statement: Statement,
     untilMs: number | undefined,
   ): Promise<string> {
-    const { access, clock, random, whenSettled } = this.#server;
+    const { access, clock, random, whenSettled } = this.server;
     let checkedVersion = access.version;
     const startMs = clock.monotonicMs();
     let mayBeIdle = !this.#busyWorkers.has(client);
@@ -590,5 +581,3 @@ export class ClientTransactions {
     }
   }
 }
-
-function ignore(): void {}

@@ -10,12 +10,13 @@ import {
   TRANSACTION_BYTES_MAX,
   TRANSACTION_MS_MAX,
 } from "../../../base/limits.ts";
+import { TransientMap } from "../../../base/transient_map.ts";
+import type {
+  DiskDemand,
+  TransactionLedger,
+} from "../../../persistence/mod.ts";
 import {
-  type ReadonlyTransientMap,
-  TransientMap,
-} from "../../../base/transient_map.ts";
-import type { TransactionLedger } from "../../../persistence/mod.ts";
-import {
+  type CopyBudget,
   NO_ARGUMENT_ROOM,
   NO_ROOM,
   SHORT_ARGUMENTS_BYTES,
@@ -28,25 +29,20 @@ import {
   Retry,
   TOO_LARGE,
 } from "../errors.ts";
-import { HeldLocks, type LockTable, type LockWaiter } from "../lock_table.ts";
+import type { LockOwner, LockTable, LockWaiter } from "../lock_table.ts";
 import {
-  ADVANCE,
-  type Author,
   type ControlRequest,
-  HAS_MORE,
-  isRun,
+  type Header,
   type LockSet,
   type Numbered,
   type Reply,
+  replyOf,
   type Request,
   type Result,
   type RunRequest,
-  statusReply,
-  WOKE,
 } from "../messages.ts";
-import { bytesOf } from "../packed_statement.ts";
 import { RedoLog } from "../redo_log.ts";
-import { isBatched, isUrgent, stepOf } from "../waiters.ts";
+import { bytesOf } from "../statement.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import type { SlotGuard } from "./slot_guard.ts";
@@ -61,61 +57,65 @@ import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { PipelineHold } from "./pipeline_holds.ts";
-import type { DiskDemand } from "../../../persistence/mod.ts";
 
-/** The parts of the server that a participant uses. */
-type ParticipantHost = Pick<
-  Server,
-  | "clock"
-  | "config"
-  | "core"
-  | "effects"
-  | "get"
-  | "log"
-  | "pause"
-  | "settleChanges"
-  | "state"
-  | "tracking"
->;
+/** A request that waits for its locks. */
+interface Waiting extends LockWaiter {
+  readonly number: number;
+}
 
 /** A transaction's part in this shard. */
-export class Branch implements Workspace {
-  readonly locks: HeldLocks;
+export class Branch implements LockOwner, Workspace {
+  readonly locks: LockSet[] = [];
   readonly redo: RedoLog = new RedoLog();
   nowMs = 0;
   mayHaveWritten = false;
-  replayedBytes = 0;
   /** Present if the locks are those of pipelines. */
   hold: PipelineHold | undefined = undefined;
   anchor = -1;
-  /** Its request that waits for locks. */
-  waiting: { readonly place: LockWaiter; readonly number: number } | undefined =
-    undefined;
+  waiting: Waiting | undefined = undefined;
   /** `committed`: that is known, but could not be applied yet. */
   state: "running" | "prepared" | "in doubt" | "committed" = "running";
+  /** It has asked for an exclusive lock. */
+  isWriter = false;
+  isWounded = false;
   hasWarned = false;
-  /** The ID of its blocked client, if it has one. */
-  waiter = "";
-  author: Author | undefined = undefined;
 
   /** @param session undefined if an earlier leader has prepared it */
   constructor(
-    readonly id: string,
+    readonly header: Header,
     readonly session: Session | undefined,
     readonly untilMs: number,
-    isHold: boolean = false,
-  ) {
-    this.locks = new HeldLocks(!isHold);
+  ) {}
+
+  get id(): string {
+    return this.header.id;
   }
 
-  get isBatched(): boolean {
-    return isBatched(this.id);
+  get pins(): boolean {
+    return this.hold === undefined;
   }
 
   get hasWrites(): boolean {
     return this.mayHaveWritten && !this.redo.isEmpty;
   }
+
+  /** T2b. */
+  wound(): void {
+    if (this.isWounded) return;
+    this.isWounded = true;
+    this.session?.reply(0, replyOf("wounded", { text: this.id }));
+  }
 }
+
+/** The header of a transaction of which only the record is known. */
+const RECORDED: Omit<Header, "id"> = {
+  stamp: 0,
+  waiter: "",
+  step: "",
+  isUrgent: false,
+  isBatched: false,
+  author: undefined,
+};
 
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
@@ -126,26 +126,24 @@ function demandOf(status: Reply["status"]): DiskDemand | undefined {
   return status === "prepared" || status === "committed" ? "synced" : undefined;
 }
 
-/** The memory for the requests and replies of a participant. */
-export interface ResultRoom {
-  bytesMax(): number;
-  /** Bytes that earlier replies still take of it. */
+/** Dependencies of a {@linkcode Participant} besides the server. */
+export interface ParticipantParts {
+  readonly routing: Routing;
+  readonly guard: SlotGuard;
+  readonly checks: SlotChecks;
+  readonly trials: Trials;
+  readonly copyBudget: CopyBudget;
+  /** The bytes that earlier replies still take of that budget. */
   unsentBytes(): number;
+  /** There is work for `sweep`, or a slot may have become free. */
+  onChange(): void;
 }
 
 /** Serves the requests of coordinators, and keeps a branch for each transaction in this shard. */
 export class Participant {
-  readonly #server: ParticipantHost;
-  readonly #routing: Routing;
-  readonly #guard: SlotGuard;
+  readonly branches: TransientMap<string, Branch> = new TransientMap();
   readonly #locks: LockTable;
-  readonly #checks: SlotChecks;
-  readonly #trials: Trials;
-  readonly #room: ResultRoom;
-  readonly #onChange: () => void;
-  readonly #storage: Pick<Storage, "defersWrites">;
   readonly #ledger: TransactionLedger;
-  readonly #branches = new TransientMap<string, Branch>();
   /** By transaction: resolves when the blocked clients that its commit has woken are served. */
   readonly #waking = new Map<string, Promise<unknown>>();
   /** Decisions that every participant has applied; they are removed together. */
@@ -153,38 +151,13 @@ export class Participant {
   /** The epoch in which this node leads. */
   #epoch: number | undefined = undefined;
 
-  /** @param onChange is called when there is work for `sweep`, or a slot may have become free */
-  constructor(
-    server: ParticipantHost,
-    routing: Routing,
-    guard: SlotGuard,
-    checks: SlotChecks,
-    trials: Trials,
-    room: ResultRoom,
-    onChange: () => void,
-  ) {
-    this.#server = server;
-    this.#routing = routing;
-    this.#guard = guard;
-    this.#locks = guard.locks;
-    this.#checks = checks;
-    this.#trials = trials;
-    this.#room = room;
-    this.#onChange = onChange;
-    this.#storage = server.get(Storage);
+  constructor(readonly server: Server, readonly parts: ParticipantParts) {
+    this.#locks = parts.guard.locks;
     this.#ledger = server.get(Storage).ledger;
-  }
-
-  get branches(): ReadonlyTransientMap<string, Branch> {
-    return this.#branches;
   }
 
   get isLeading(): boolean {
     return this.#epoch !== undefined;
-  }
-
-  get hasFinished(): boolean {
-    return this.#finished.length > 0;
   }
 
   /** Locks end with a leadership, and a new leader locks what is prepared (T1, T5b). */
@@ -192,58 +165,56 @@ export class Participant {
     if (epoch === this.#epoch) return;
     this.#epoch = epoch;
     this.#finished = [];
-    this.#server.core.x.slotVersionsTouchAll();
-    for (const branch of this.#branches.values()) this.#drop(branch);
+    this.server.core.x.slotVersionsTouchAll();
+    for (const branch of this.branches.values()) this.#drop(branch);
     if (epoch === undefined) return;
     for (const { id, anchor, slots } of this.#ledger.prepared.values()) {
-      const branch = new Branch(id, undefined, 0);
+      const branch = new Branch({ ...RECORDED, id }, undefined, 0);
       branch.anchor = anchor;
       branch.state = "in doubt";
-      this.#branches.set(id, branch);
-      this.#locks.grant(branch.locks, {
+      this.branches.set(id, branch);
+      this.#locks.grant(branch, {
         shared: [],
         exclusive: slots === "all" ? [] : slots,
         whole: slots === "all" ? "exclusive" : undefined,
       });
     }
-    this.#onChange();
+    this.parts.onChange();
   }
 
   /** Whether data may be read now, or changed too (R19). */
   isServing(writes: boolean): boolean {
-    return !this.#server.state.isScriptBusy && this.#mayServe(writes);
+    return !this.server.state.isScriptBusy && this.#mayServe(writes);
   }
 
   #mayServe(writes: boolean): boolean {
-    const { pause: { mode }, state } = this.#server;
+    const { pause: { mode }, state } = this.server;
     return this.isLeading && !state.isEnding && !state.isLoading &&
       (mode === undefined || (mode === "write" && !writes));
   }
 
   /** A request finds no trial open but that of its own transaction. */
   #need(writes: boolean): void {
-    if (writes && this.#storage.defersWrites) throw new Retry(NOT_SERVING);
-    const isOpen = this.#trials.open.redo !== undefined;
+    if (writes && this.server.get(Storage).defersWrites) {
+      throw new Retry(NOT_SERVING);
+    }
+    const isOpen = this.parts.trials.open.redo !== undefined;
     if (isOpen ? this.#mayServe(writes) : this.isServing(writes)) return;
     throw new Retry(NOT_SERVING);
   }
 
-  receive(session: Session, request: Numbered<Request>): void {
-    const { open } = this.#trials;
-    const isOwn = open.redo !== undefined &&
-      open.redo === this.#branches.get(request.message.id)?.redo;
-    if (isOwn || !open.delays) return this.#serve(session, request);
-    open.defer(() => {
-      if (!session.isEnded) this.#serve(session, request);
-    });
-  }
-
-  #serve(session: Session, { number, message }: Numbered<Request>): void {
-    this.#attempt(session, number, message.id, () => {
-      if (!isRun(message)) this.#control(session, number, message);
-      else if (message.kind === "read") this.#read(session, number, message);
-      else this.#lock(session, number, message);
-    });
+  receive(session: Session, { number, message }: Numbered<Request>): void {
+    const { open } = this.parts.trials;
+    const { id } = "header" in message ? message.header : message;
+    const serve = (): void =>
+      this.#attempt(session, number, id, () => {
+        if (!("header" in message)) this.#control(session, number, message);
+        else if (message.kind === "read") this.#read(session, number, message);
+        else this.#lock(session, number, message);
+      });
+    const isOwn = open.redo && open.redo === this.branches.get(id)?.redo;
+    if (isOwn || !open.delays) serve();
+    else open.defer(() => session.isEnded || serve());
   }
 
   /** A request that fails ends its transaction here, unless that is prepared. */
@@ -257,20 +228,20 @@ export class Participant {
       serve();
     } catch (error) {
       if (!(error instanceof Retry || error instanceof Refusal)) throw error;
-      const branch = this.#branches.get(id);
+      const branch = this.branches.get(id);
       if (branch?.state === "running") this.#drop(branch);
       const status = error instanceof Refusal
         ? "failed"
         : error.isConflict
         ? "conflict"
         : "retry";
-      session.reply(number, statusReply(status, error.message));
+      session.reply(number, replyOf(status, { text: error.message }));
     }
   }
 
   /** A transaction that still has its locks from this session (T1). */
   #running(session: Session, id: string): Branch {
-    const branch = this.#branches.get(id);
+    const branch = this.branches.get(id);
     const isRunning = branch?.session === session &&
       branch.state === "running" && branch.waiting === undefined;
     if (!isRunning) throw new Retry(LOCKS_LOST);
@@ -281,24 +252,19 @@ export class Participant {
 
   /** T12. */
   #read(session: Session, number: number, request: RunRequest): void {
-    const { clock, core: { x } } = this.#server;
-    const { commands, mark = 0 } = request;
+    const { clock, core: { x } } = this.server;
+    const { commands, header, mark } = request;
     const shared = slotsOf(commands);
     if (shared === "all") throw new Refusal("ERR A read needs keys");
     this.#need(false);
     const locks = { shared, exclusive: [], whole: undefined };
-    this.#checks.check(locks, []);
-    this.#yield(request, locks);
+    this.parts.checks.check(locks, []);
+    this.#yield(header, locks);
     const stale = shared.filter((slot) =>
-      this.#locks.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
+      this.#locks.held.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
     );
-    const workspace: Workspace = {
-      redo: new RedoLog(),
-      nowMs: clock.nowMs(),
-      isBatched: false,
-      mayHaveWritten: false,
-      replayedBytes: 0,
-    };
+    const workspace = new Branch(header, session, 0);
+    workspace.nowMs = clock.nowMs();
     const results = this.#run(
       workspace,
       request,
@@ -306,8 +272,12 @@ export class Participant {
       READ_BATCH_BYTES_MAX,
     );
     if (stale.length === 0) workspace.redo.deliver("keymiss");
-    const seen = { mark: x.slotVersionsTick(), stale };
-    session.replyCommitted(number, { ...statusReply("seen"), results, seen });
+    const reply = replyOf("read", {
+      results,
+      mark: x.slotVersionsTick(),
+      stale,
+    });
+    session.replyCommitted(number, reply);
   }
 
   /** Tries commands whose replies have to fit both a limit and the memory. */
@@ -317,14 +287,20 @@ export class Participant {
     register: KeyRegistrar,
     limitBytes: number,
   ): Result[] {
-    const unsentBytes = this.#room.unsentBytes();
-    const roomBytes = this.#room.bytesMax() - unsentBytes;
+    const unsentBytes = this.parts.unsentBytes();
+    const roomBytes = this.parts.copyBudget.bytesMax - unsentBytes;
     const bytesMax = Math.min(
       limitBytes,
       Math.max(SHORT_REPLY_BYTES, roomBytes),
     );
     try {
-      return this.#trials.run(workspace, round, commands, register, bytesMax);
+      return this.parts.trials.run(
+        workspace,
+        round,
+        commands,
+        register,
+        bytesMax,
+      );
     } catch (error) {
       const lacksRoom = bytesMax < limitBytes && error instanceof Refusal &&
         error.message === TOO_LARGE;
@@ -338,86 +314,97 @@ export class Participant {
     let bytes = 0;
     for (const { statement } of commands) bytes += bytesOf(statement);
     if (bytes <= SHORT_ARGUMENTS_BYTES) return;
-    const bytesMax = this.#room.bytesMax();
+    const bytesMax = this.parts.copyBudget.bytesMax;
     if (bytes > bytesMax) throw new Refusal(NO_ARGUMENT_ROOM);
-    for (const other of this.#branches.values()) {
+    for (const other of this.branches.values()) {
       if (other !== branch) bytes += other.redo.effects.length;
     }
     if (bytes > bytesMax) throw new Retry(NO_ARGUMENT_ROOM);
   }
 
-  #yield(request: RunRequest, locks: LockSet): void {
-    const { reservations } = this.#guard;
-    if (reservations.excludes(request, locks)) throw new Retry(HAS_WAITER);
+  #yield(header: Header, locks: LockSet): void {
+    const { reservations } = this.parts.guard;
+    if (reservations.excludes(header, locks)) throw new Retry(HAS_WAITER);
   }
 
+  /** Takes a round's locks, at once or in its turn (T2), and then tries its commands. */
   #lock(session: Session, number: number, request: RunRequest): void {
-    const { id, isFirst, locks: wanted } = request;
-    this.#need(wanted.exclusive.length > 0 || wanted.whole === "exclusive");
-    this.#checks.check(wanted, request.open);
-    if (isFirst && !this.#branches.has(id)) {
-      const untilMs = this.#server.clock.monotonicMs() + TRANSACTION_MS_MAX;
-      const isHold = request.kind === "hold";
-      if (isHold && this.#guard.reservations.mayWake(wanted)) {
-        throw new Refusal(HAS_WAITER);
-      }
-      const added = new Branch(id, session, untilMs, isHold);
-      if (isHold) {
-        added.hold = new PipelineHold(added.locks, () => this.#drop(added));
-      }
-      this.#branches.set(id, added);
-      this.#onChange();
+    const { header, locks } = request;
+    const isWriter = locks.exclusive.length > 0 || locks.whole === "exclusive";
+    this.#need(isWriter);
+    this.parts.checks.check(locks, request.open);
+    if (request.isFirst && !this.branches.has(header.id)) {
+      this.#begin(session, request);
     }
-    const branch = this.#running(session, id);
-    branch.author = request.author;
-    branch.waiter = request.waiter;
-    const isFree = isFirst && this.#locks.isFree(wanted);
-    if (isFree) this.#locks.grant(branch.locks, wanted);
-    if (isFirst ? isFree : this.#locks.tryLock(branch.locks, wanted)) {
-      this.#try(session, number, branch, request);
-    } else if (isFirst && request.mayWait) {
-      const proceed = (): void => this.#proceed(branch, number, request);
-      const place = { locks: wanted, owner: branch.locks, proceed };
-      branch.waiting = { place, number };
-      this.#locks.enqueue(place);
-    } else throw new Retry("", true);
+    const branch = this.#running(session, header.id);
+    branch.isWriter ||= isWriter;
+    branch.isWounded ||= request.isWounded;
+    if (this.#locks.isFree(locks, branch) || branch.isWounded) {
+      this.#grant(branch, locks);
+      return this.#try(branch, number, request);
+    }
+    const proceed = (): void => {
+      if (this.branches.get(header.id) !== branch) {
+        return this.#locks.release(branch);
+      }
+      branch.waiting = undefined;
+      this.#attempt(session, number, header.id, () => {
+        this.parts.trials.open.close();
+        this.parts.checks.check(locks, request.open);
+        this.#try(branch, number, request);
+      });
+    };
+    this.parts.trials.open.close();
+    branch.waiting = { age: header, locks, owner: branch, proceed, number };
+    this.#locks.enqueue(branch.waiting);
   }
 
-  /** A request has waited for its locks, and has them. */
-  #proceed(branch: Branch, number: number, request: RunRequest): void {
-    if (this.#branches.get(branch.id) !== branch) {
-      return this.#locks.release(branch.locks);
+  #begin(session: Session, request: RunRequest): void {
+    const { header, kind, locks } = request;
+    if (kind === "hold" && this.parts.guard.reservations.mayWake(locks)) {
+      throw new Refusal(HAS_WAITER);
     }
-    branch.waiting = undefined;
-    this.#attempt(branch.session!, number, branch.id, () => {
-      this.#trials.open.close();
-      this.#need(false);
-      this.#checks.check(request.locks, request.open);
-      this.#try(branch.session!, number, branch, request);
+    const untilMs = this.server.clock.monotonicMs() + TRANSACTION_MS_MAX;
+    const branch = new Branch(header, session, untilMs);
+    branch.anchor = this.parts.checks.anchorFor(request);
+    if (kind === "hold") {
+      branch.hold = new PipelineHold(branch, () => this.#drop(branch));
+    }
+    this.#locks.noteStamp(header.stamp);
+    this.branches.set(header.id, branch);
+    this.parts.onChange();
+  }
+
+  /** Grants locks whoever waits for them, unless another transaction holds one. */
+  #grant(branch: Branch, locks: LockSet): void {
+    if (this.#locks.blocks(locks, branch)) throw new Retry("", true);
+    this.#locks.grant(branch, locks);
+  }
+
+  /** T2c. */
+  #stopWaiting(branch: Branch | undefined): void {
+    const waiting = branch?.waiting;
+    if (waiting === undefined || !this.#locks.cancel(waiting)) return;
+    branch!.waiting = undefined;
+    this.#attempt(branch!.session!, waiting.number, branch!.id, () => {
+      this.#grant(branch!, waiting.locks);
+      waiting.proceed();
     });
   }
 
-  #try(
-    session: Session,
-    number: number,
-    branch: Branch,
-    request: RunRequest,
-  ): void {
-    const { commands, decider, rollBackTo, votes, waiter } = request;
+  #try(branch: Branch, number: number, request: RunRequest): void {
+    const { commands, decider, header: { step, waiter }, rollBackTo } = request;
+    const session = branch.session!;
     // While writes are paused, keys do not expire, and effects would lack that.
-    this.#need(
-      branch.locks.exclusive.size > 0 || branch.locks.whole === "exclusive",
-    );
-    this.#yield(request, request.locks);
+    this.#need(branch.isWriter);
+    this.#yield(request.header, request.locks);
     this.#needRoom(branch, request);
-    const step = request.isFirst && waiter !== "" && stepOf(branch.id);
-    if (step) session.offerDeferred(waiter, step);
-    if (branch.anchor < 0) {
-      branch.anchor = this.#checks.anchorFor(request);
-      branch.nowMs = this.#server.clock.nowMs();
+    if (request.isFirst) {
+      if (step !== "") session.offerDeferred(waiter, step);
+      branch.nowMs = this.server.clock.nowMs();
     }
     if (rollBackTo !== undefined) {
-      this.#trials.open.close();
+      this.parts.trials.open.close();
       branch.redo.rollBackTo(rollBackTo);
     }
     const results = commands.length === 0 ? [] : this.#run(
@@ -426,22 +413,15 @@ export class Participant {
       (...key) => session.register(waiter, ...key),
       TRANSACTION_BYTES_MAX,
     );
-    const isVoting = branch.hasWrites
-      ? votes !== false && decider !== undefined
-      : votes === true;
-    const reply: Reply = {
-      status: isVoting
-        ? this.#vote(branch, decider)
-        : branch.hasWrites
-        ? "written"
-        : "read",
-      text: "",
+    const isVoting = branch.hasWrites && decider !== undefined;
+    const tried = branch.hasWrites ? "written" : "read";
+    const reply = replyOf(isVoting ? this.#vote(branch, decider) : tried, {
       anchor: branch.anchor,
-      slotCount: this.#routing.view.myShard.slotCount,
+      slotCount: this.parts.routing.view.myShard.slotCount,
       results,
-    };
-    if (!isVoting) session.reply(number, reply);
-    else session.replyCommitted(number, reply, demandOf(reply.status));
+    });
+    if (isVoting) session.replyCommitted(number, reply, "synced");
+    else session.reply(number, reply);
   }
 
   // ---------------------------------------------------------- two-phase commit
@@ -452,16 +432,23 @@ export class Participant {
     { kind, id, anchors }: ControlRequest,
   ): void {
     const answer = (status: Reply["status"], demand = demandOf(status)): void =>
-      session.replyCommitted(number, statusReply(status), demand);
-    this.#trials.open.close();
+      session.replyCommitted(number, replyOf(status), demand);
+    const answerAfter = (served: Promise<unknown> | undefined): void =>
+      void Promise.resolve(served).then((goesOn) =>
+        session.reply(number, replyOf(goesOn ? "woke" : "released"))
+      );
+    const { reservations } = this.parts.guard;
+    this.parts.trials.open.close();
     switch (kind) {
+      case "yield":
+        return this.#stopWaiting(this.branches.get(id));
       case "vote":
         return answer(this.#vote(this.#running(session, id), anchors[0]));
       case "decide":
         this.#decide(this.#running(session, id), anchors);
         return session.replyCommitted(
           number,
-          statusReply("committed", this.#waking.has(id) ? WOKE : ""),
+          replyOf(this.#waking.has(id) ? "woke" : "committed"),
           // The only shard that writes loses all of the transaction, or nothing.
           anchors.length > 0 ? "synced" : undefined,
         );
@@ -471,13 +458,18 @@ export class Participant {
         this.#needAnchor(anchors);
         return answer("committed", "synced later");
       case "applied":
-        return this.#applied(session, number, id, anchors[0]);
+        return answerAfter(this.#waking.get(id));
+      case "follow":
+      case "queue":
+        return answerAfter(reservations.follow(id, kind === "queue"));
+      case "advance":
+        return answerAfter(reservations.advance(id));
       case "outcome":
         return answer(this.#outcome(id, anchors));
       case "abort":
         return void this.finish(id, "aborted");
       case "doubt":
-        return this.#doubt(this.#branches.get(id));
+        return this.#doubt(this.branches.get(id));
       case "forget":
         return this.forget(id);
       case "rest":
@@ -487,28 +479,17 @@ export class Participant {
     }
   }
 
-  #applied(session: Session, number: number, id: string, mode?: number): void {
-    const { reservations } = this.#guard;
-    const served = this.#waking.get(id) ??
-      (mode === ADVANCE
-        ? reservations.advance(id)
-        : reservations.follow(id, mode === HAS_MORE));
-    served.then((goesOn) =>
-      session.reply(number, statusReply("released", goesOn ? WOKE : ""))
-    );
-  }
-
   #needAnchor([anchor]: readonly number[]): void {
     this.#need(true);
-    if (!this.#checks.serves(anchor)) throw new Retry(NOT_SERVING);
+    if (!this.parts.checks.serves(anchor)) throw new Retry(NOT_SERVING);
   }
 
   /** T4, T5. */
   #vote(branch: Branch, decider: number | undefined): Reply["status"] {
-    const { effects } = this.#server;
-    this.#trials.open.close();
+    const { effects } = this.server;
+    this.parts.trials.open.close();
     this.#need(branch.hasWrites);
-    this.#guard.reservations.notePassed(branch.id, branch.waiter);
+    this.parts.guard.reservations.notePassed(branch.header);
     if (!branch.hasWrites) {
       this.#drop(branch);
       // Keys that expired in its trials still exist, and are reported when they are deleted.
@@ -516,10 +497,12 @@ export class Participant {
       return "released";
     }
     if (decider === undefined) throw new Retry(LOCKS_LOST);
-    const { id, anchor, locks: { shared, exclusive, whole } } = branch;
-    const slots = whole ? "all" : exclusive.slots.concat(
-      shared.slots.filter((one) => !exclusive.has(one)),
-    );
+    const { id, anchor, locks } = branch;
+    const slots = locks.some(({ whole }) => whole) ? "all" : [
+      ...new Set(
+        locks.flatMap(({ shared, exclusive }) => exclusive.concat(shared)),
+      ),
+    ];
     const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
     this.#ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();
@@ -531,17 +514,17 @@ export class Participant {
   #decide(branch: Branch, participants: readonly number[]): void {
     const { id, anchor } = branch;
     this.#need(true);
-    this.#trials.commit(branch.redo.effects, true, () => {
+    this.parts.trials.commit(branch.redo.effects, true, () => {
       if (participants.length === 0) return;
       this.#ledger.decide({ id, anchor, participants });
     });
-    this.#guard.reservations.notePassed(id, branch.waiter);
+    this.parts.guard.reservations.notePassed(branch.header);
     this.#hideMove(branch);
     if (participants.length === 0) this.#drop(branch);
     else {
       // Until the decision is on disk, no part of it may leave with a migration (T11b).
-      this.#branches.take(id);
-      whenRecorded(this.#server, "synced", () => this.#release(branch));
+      this.branches.take(id);
+      whenRecorded(this.server, "synced", () => this.#release(branch));
     }
     this.#publish(branch);
   }
@@ -550,22 +533,22 @@ export class Participant {
   #outcome(id: string, anchors: readonly number[]): Reply["status"] {
     this.#needAnchor(anchors);
     if (this.#ledger.decided.has(id)) return "committed";
-    const branch = this.#branches.get(id);
+    const branch = this.branches.get(id);
     if (branch?.state === "running") this.#drop(branch);
     return "aborted";
   }
 
   /** Applies a transaction's outcome (T7a); false if that has to be repeated later. */
   finish(id: string, outcome: "committed" | "aborted"): boolean {
-    const { effects } = this.#server;
-    const branch = this.#branches.get(id);
+    const { effects } = this.server;
+    const branch = this.branches.get(id);
     if (branch === undefined) return true;
     if (branch.state === "running") {
       this.#drop(branch);
       return true;
     }
     branch.state = outcome === "committed" ? outcome : "in doubt";
-    this.#onChange();
+    this.parts.onChange();
     if (!this.isServing(true)) return false;
     if (outcome === "committed") return this.#apply(branch);
     this.#ledger.resolve(id, outcome);
@@ -575,12 +558,12 @@ export class Participant {
   }
 
   #apply(branch: Branch): boolean {
-    const { log } = this.#server;
+    const { log } = this.server;
     const { id, session, redo } = branch;
     const record = this.#ledger.prepared.get(id);
     assert(record !== undefined, "a prepared transaction has no record");
     try {
-      this.#trials.commit(
+      this.parts.trials.commit(
         session === undefined ? latin1FromBytes(record.redo) : redo.effects,
         session !== undefined,
         () => this.#ledger.resolve(id, "committed"),
@@ -604,43 +587,46 @@ export class Participant {
   /** A transaction has been applied: subscribers, watchers and blocked clients hear of it. */
   #publish(branch: Branch): void {
     branch.redo.deliver();
-    if (branch.author) this.#trials.reportChangesAs(branch.author);
-    const served = this.#guard.reservations.publish(
-      branch.id,
-      branch.waiter,
-      () => this.#server.settleChanges(undefined),
+    const { author } = branch.header;
+    if (author) this.parts.trials.reportChangesAs(author);
+    const served = this.parts.guard.reservations.publish(
+      branch.header,
+      () => this.server.settleChanges(undefined),
     );
-    this.#server.tracking.broadcast();
+    this.server.tracking.broadcast();
     if (served === undefined) return;
     this.#waking.set(branch.id, served);
     served.then(() => this.#waking.delete(branch.id));
   }
 
   /** A woken client has committed, and other clients of the same step may have yet to. */
-  #hideMove({ id, locks, waiter }: Branch): void {
-    if (waiter === "" || !isUrgent(id)) return;
-    this.#guard.reservations.hide(waiter, locks.exclusive.slots);
+  #hideMove({ header: { isUrgent, waiter }, locks }: Branch): void {
+    if (waiter === "" || !isUrgent) return;
+    this.parts.guard.reservations.hide(
+      waiter,
+      locks.flatMap((set) => set.exclusive),
+    );
   }
 
   #drop(branch: Branch): void {
     const { session, waiting } = branch;
-    const { open } = this.#trials;
+    const { open } = this.parts.trials;
     if (open.redo === branch.redo) open.close();
     branch.hold?.end();
-    this.#branches.take(branch.id);
+    this.branches.take(branch.id);
     if (waiting !== undefined) {
-      this.#locks.cancel(waiting.place);
-      const isOverdue = this.#server.clock.monotonicMs() > branch.untilMs;
+      this.#locks.cancel(waiting);
+      const isOverdue = this.server.clock.monotonicMs() > branch.untilMs;
       const status = isOverdue ? "conflict" : "retry";
-      session!.reply(waiting.number, statusReply(status, LOCKS_LOST));
+      session!.reply(waiting.number, replyOf(status, { text: LOCKS_LOST }));
     }
     this.#release(branch);
   }
 
-  #release({ locks }: Branch): void {
+  #release(branch: Branch): void {
     // Blocked clients are served before the next transaction gets the locks.
-    this.#guard.reservations.serveHeldClients();
-    this.#locks.release(locks);
+    this.parts.guard.reservations.serveHeldClients();
+    this.#locks.release(branch);
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */
@@ -651,7 +637,7 @@ export class Participant {
 
   /** Drops the locks of a lost or silent coordinator, except those that are prepared (T1, T7d). */
   abandon(session: Session): void {
-    for (const branch of this.#branches.values()) {
+    for (const branch of this.branches.values()) {
       if (branch.session === session) this.#doubt(branch);
     }
   }
@@ -659,13 +645,13 @@ export class Participant {
   /** Every participant has committed its part (T8). */
   forget(id: string): void {
     if (this.isLeading) this.#finished.push(id);
-    this.#onChange();
+    this.parts.onChange();
   }
 
   /** Removes the decisions that are finished. */
   flushFinished(): void {
-    const { effects } = this.#server;
-    if (!this.hasFinished || !this.isServing(true)) return;
+    const { effects } = this.server;
+    if (this.#finished.length === 0 || !this.isServing(true)) return;
     const ids = new Set(this.#finished.splice(0));
     const known = [...ids].filter((id) => this.#ledger.decided.has(id));
     if (known.length === 0) return;
@@ -675,7 +661,7 @@ export class Participant {
 
   /** Enforces the bound on locks, and applies what had to wait. */
   sweep(nowMs: number): void {
-    for (const branch of this.#branches.values()) {
+    for (const branch of this.branches.values()) {
       if (branch.state === "committed") this.finish(branch.id, "committed");
       else if (nowMs > branch.untilMs) this.#doubt(branch);
       else branch.hold?.check();
@@ -686,11 +672,10 @@ export class Participant {
   /** Whether a lock or an anchor keeps one of the slots in this shard (T9). */
   pins(slots: ReadonlySet<number>): boolean {
     const holders = [
-      ...this.#branches.values(),
+      ...this.branches.values(),
       ...this.isLeading ? this.#ledger.decided.values() : [],
     ];
     return holders.some(({ anchor }) => slots.has(anchor)) ||
-      (this.#locks.isAny &&
-        [...slots].some((slot) => this.#locks.isLocked(slot)));
+      !this.#locks.held.isEmpty && [...slots].some(this.#locks.held.isLocked);
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Client } from "../../../framework/client.ts";
-import type { HeldLocks } from "../lock_table.ts";
+import type { LockOwner } from "../lock_table.ts";
 
 /** A proxy client's share of the pipelines. */
 export interface HeldShare {
@@ -21,16 +21,11 @@ function isDone({ client, missingBytes }: HeldShare): boolean {
 
 /** The shares that run under the locks of one `hold`. */
 export class PipelineHold {
-  readonly #locks: HeldLocks;
-  readonly #release: () => void;
   #running: HeldShare[] = [];
   #enteredCount = 0;
   #expectedCount = Infinity;
 
-  constructor(locks: HeldLocks, release: () => void) {
-    this.#locks = locks;
-    this.#release = release;
-  }
+  constructor(readonly owner: LockOwner, readonly release: () => void) {}
 
   /**
    * The rest of a share that was cut takes its place.
@@ -41,7 +36,7 @@ export class PipelineHold {
     this.#enteredCount++;
     this.#running = this.#running.filter((one) => one.client !== share.client);
     this.#running.push(share);
-    share.client.origin!.locks = this.#locks;
+    share.client.origin!.locks = this.owner;
   }
 
   /** To be called between turns, when a share may have been executed. */
@@ -54,7 +49,7 @@ export class PipelineHold {
     this.#running = running;
     if (running.length > 0 || this.#enteredCount < this.#expectedCount) return;
     this.#expectedCount = Infinity;
-    this.#release();
+    this.release();
   }
 
   /** The locks are gone, and what is left runs like any other command. */
@@ -64,6 +59,6 @@ export class PipelineHold {
   }
 
   #leave({ client: { origin } }: HeldShare): void {
-    if (origin!.locks === this.#locks) origin!.locks = undefined;
+    if (origin!.locks === this.owner) origin!.locks = undefined;
   }
 }

@@ -21,8 +21,8 @@ import type {
   BlockedKeys,
   KeyReservations,
 } from "../../../server/changes/blocking.ts";
-import type { LockSet, RunRequest } from "../messages.ts";
-import { isUrgent, RESERVATION_MS, stepOf } from "../waiters.ts";
+import type { Header, LockSet } from "../messages.ts";
+import { RESERVATION_MS } from "../waiters.ts";
 import { type Step, Steps } from "./steps.ts";
 
 /** Stands for this node's own woken clients while they wait for a lock. */
@@ -113,9 +113,9 @@ export class Reservations implements KeyReservations {
    * Whether a transaction has to try again later. It cannot wait here, because a woken client
    * may need its other locks. One that has yielded for long goes before the next write.
    */
-  excludes({ id, waiter }: RunRequest, locks: LockSet): boolean {
-    if (!this.isAny || isUrgent(id) && waiter !== "") return false;
-    const own = isUrgent(id) ? STARVED : waiter;
+  excludes({ isUrgent, waiter }: Header, locks: LockSet): boolean {
+    if (!this.isAny || isUrgent && waiter !== "") return false;
+    const own = isUrgent ? STARVED : waiter;
     const isWanted = (slot: number): boolean =>
       locks.whole !== undefined || locks.shared.includes(slot) ||
       locks.exclusive.includes(slot);
@@ -136,8 +136,8 @@ export class Reservations implements KeyReservations {
   }
 
   /** A transaction has all that it needs here. */
-  notePassed(id: string, waiter: string): void {
-    if (waiter === "" && isUrgent(id)) this.end(STARVED);
+  notePassed({ isUrgent, waiter }: Header): void {
+    if (waiter === "" && isUrgent) this.end(STARVED);
   }
 
   /** Hides the slots that a woken client writes, except in the shard that has woken it. */
@@ -161,13 +161,13 @@ export class Reservations implements KeyReservations {
    * and so within a step, the result resolves when those that it wakes are served.
    */
   publish(
-    id: string,
-    waiter: string,
+    { id, waiter, step: parent }: Header,
     publish: () => void,
   ): Promise<void> | undefined {
     const turn = this.#turns.get(waiter);
     const step = turn &&
-      (this.#stepOf(turn) ?? (turn.child ??= this.steps.begin(stepOf(id))));
+      (this.#stepOf(turn) ??
+        (turn.child ??= this.steps.begin(parent || undefined)));
     const begun = this.steps.publish(id, step, publish);
     return step === undefined ? begun?.ended.promise : undefined;
   }

@@ -17,36 +17,27 @@ const INTERVAL_MS = 1000;
 
 /** Asks for outcomes and repeats decisions, at intervals, until they are applied. */
 export class Resolver {
-  readonly #server: Server;
-  readonly #participant: Participant;
-  readonly #channels: Channels;
-  readonly #map: () => ClusterMap;
   /** When each transaction is to be looked at next, on the monotonic clock. */
   #dueMs = new Map<string, number>();
 
   constructor(
-    server: Server,
-    participant: Participant,
-    channels: Channels,
-    map: () => ClusterMap,
-  ) {
-    this.#server = server;
-    this.#participant = participant;
-    this.#channels = channels;
-    this.#map = map;
-  }
+    readonly server: Server,
+    readonly participant: Participant,
+    readonly channels: Channels,
+    readonly map: () => ClusterMap,
+  ) {}
 
   sweep(nowMs: number): void {
-    const { ledger } = this.#server.get(Storage);
+    const { ledger } = this.server.get(Storage);
     const before = this.#dueMs;
     const dueMs = this.#dueMs = new Map<string, number>();
-    if (!this.#participant.isServing(true)) return;
+    if (!this.participant.isServing(true)) return;
     const isDue = (id: string, firstMs: number): boolean => {
       const atMs = before.get(id) ?? firstMs;
       dueMs.set(id, atMs <= nowMs ? nowMs + INTERVAL_MS : atMs);
       return atMs <= nowMs;
     };
-    for (const { id, state } of this.#participant.branches.values()) {
+    for (const { id, state } of this.participant.branches.values()) {
       if (state === "in doubt" && isDue(id, nowMs)) this.#askOutcome(id);
     }
     for (const record of ledger.decided.values()) {
@@ -55,26 +46,26 @@ export class Resolver {
   }
 
   async #askOutcome(id: string): Promise<void> {
-    const { ledger } = this.#server.get(Storage);
+    const { ledger } = this.server.get(Storage);
     const status = await this.#ask(
       "outcome",
       id,
       ledger.prepared.get(id)!.decider,
     );
     if (status === "committed" || status === "aborted") {
-      this.#participant.finish(id, status);
+      this.participant.finish(id, status);
     } else this.#dueMs.delete(id);
   }
 
   /** Only a decision that is committed, and on disk, may be told (T7c, T11b). */
   #repeat({ id, participants }: DecidedRecord): void {
-    const server = this.#server;
+    const server = this.server;
     const tell = async (): Promise<void> => {
       const statuses = await Promise.all(
         participants.map((anchor) => this.#ask("commit", id, anchor)),
       );
       if (statuses.every((status) => status === "committed")) {
-        this.#participant.forget(id);
+        this.participant.forget(id);
       }
     };
     server.replyGate.whenCommitted(
@@ -83,21 +74,14 @@ export class Resolver {
     );
   }
 
-  #ask(
+  async #ask(
     kind: ControlRequest["kind"],
     id: string,
     anchor: number,
   ): Promise<Reply["status"] | undefined> {
-    const leader = this.#map().leaderOf(anchor);
-    const channel = leader === undefined
+    const leader = this.map().leaderOf(anchor);
+    return leader === undefined
       ? undefined
-      : this.#channels.to(leader);
-    return new Promise((resolve) => {
-      if (channel === undefined) return resolve(undefined);
-      channel.ask(
-        { kind, id, anchors: [anchor] },
-        (reply) => resolve(reply?.status),
-      );
-    });
+      : await this.channels.to(leader)?.control(kind, id, [anchor]);
   }
 }

@@ -3,14 +3,13 @@
 import type { Client } from "../../../framework/client.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import type { KeyWatcher } from "../../../server/changes/blocking.ts";
-import type { Port } from "../channels.ts";
-import { type Reply, resultBytesOf, wakeReply } from "../messages.ts";
+import { type Reply, replyOf, resultBytesOf, type Turn } from "../messages.ts";
 import type { Reservations } from "./reservations.ts";
 import type { Server } from "../../../server/server.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { optionsOf } from "../../options.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
-import { SHORT_BYTES_MAX } from "../wire.ts";
+import { type Port, SHORT_BYTES_MAX } from "../wire.ts";
 
 /** The parts of the server that a session uses. */
 type SessionHost = Pick<
@@ -26,12 +25,6 @@ interface WatchedKey extends KeyWatcher {
   isUnseen: boolean;
 }
 
-/** Dependencies of a {@linkcode Session} besides the server. */
-export interface SessionOwner {
-  readonly reservations: Reservations;
-  onEnd(session: Session): void;
-}
-
 /** Calls back when a restart would find the records that the ledger has now (T11). */
 export function whenRecorded(
   server: Pick<Server, "config" | "get">,
@@ -45,22 +38,20 @@ export function whenRecorded(
 
 /** Sends one coordinator its replies, and wakes its blocked clients. */
 export class Session {
-  /** The ID of the node at the other end. */
-  readonly node: string;
   port!: Port<Reply>;
   isEnded = false;
   /** The long replies that have not left yet. */
   unsentBytes = 0;
-  readonly #server: SessionHost;
-  readonly #owner: SessionOwner;
   /** By waiter and `db:key`. */
   readonly #watched = new Map<string, Map<string, WatchedKey>>();
 
-  constructor(server: SessionHost, owner: SessionOwner, node: string) {
-    this.node = node;
-    this.#server = server;
-    this.#owner = owner;
-  }
+  /** @param node the ID of the node at the other end */
+  constructor(
+    readonly server: SessionHost,
+    readonly reservations: Reservations,
+    readonly node: string,
+    readonly onEnd: () => void,
+  ) {}
 
   reply(number: number, message: Reply): void {
     this.#send(number, message, this.#countUnsent(message));
@@ -88,8 +79,8 @@ export class Session {
     const release = (): void => {
       if (--left === 0) this.#send(number, message, onSent);
     };
-    if (demand !== undefined) whenRecorded(this.#server, demand, release);
-    this.#server.replyGate.whenCommitted(release, this.close);
+    if (demand !== undefined) whenRecorded(this.server, demand, release);
+    this.server.replyGate.whenCommitted(release, this.close);
   }
 
   readonly close = (): void => {
@@ -102,7 +93,7 @@ export class Session {
     if (this.isEnded) return;
     this.isEnded = true;
     for (const waiter of [...this.#watched.keys()]) this.unwait(waiter);
-    this.#owner.onEnd(this);
+    this.onEnd();
   }
 
   // ------------------------------------------------------------------ waiters
@@ -122,14 +113,14 @@ export class Session {
       known.hasNews = known.isUnseen = false;
       return;
     }
-    const { reservations } = this.#owner;
-    const slot = this.#server.core.slotOf(key);
+    const { reservations } = this;
+    const slot = this.server.core.slotOf(key);
     const wake = (writer: Client | undefined): boolean => {
       if (!reservations.take(key, waiter, consumes, writer, this.#onOverdue)) {
         return false;
       }
       watched.isUnseen = true;
-      this.reply(0, wakeReply(waiter, key, reservations.steps.of(key).id));
+      this.#wake(waiter, { key, step: reservations.steps.of(key).id ?? "" });
       return true;
     };
     const watched: WatchedKey = {
@@ -142,16 +133,21 @@ export class Session {
       wake,
     };
     keys.set(`${db}:${key}`, watched);
-    this.#server.blocking.watch(watched, db, key);
+    this.server.blocking.watch(watched, db, key);
     reservations.countWaiter(slot, 1);
+  }
+
+  #wake(waiter: string, turn?: Turn): void {
+    this.reply(0, replyOf("wake", { text: waiter, turn }));
   }
 
   /** A woken client may also take from the keys that its step has filled, and has yet to serve. */
   offerDeferred(waiter: string, step: string): void {
-    const { steps } = this.#owner.reservations;
+    const { steps } = this.reservations;
     for (const { key, consumes } of this.#watched.get(waiter)?.values() ?? []) {
-      if (!consumes || !steps.isDeferredIn(key, step)) continue;
-      this.reply(0, wakeReply(waiter, key, step));
+      if (consumes && steps.isDeferredIn(key, step)) {
+        this.#wake(waiter, { key, step });
+      }
     }
   }
 
@@ -163,16 +159,16 @@ export class Session {
   rest(waiter: string): void {
     const unseen = [...this.#watched.get(waiter)?.values() ?? []]
       .flatMap(({ isUnseen, slot }) => isUnseen ? slot : []);
-    this.#owner.reservations.end(waiter, unseen);
+    this.reservations.end(waiter, unseen);
   }
 
   unwait(waiter: string): void {
     for (const watched of this.#watched.get(waiter)?.values() ?? []) {
-      this.#server.blocking.unwatch(watched);
-      this.#owner.reservations.countWaiter(watched.slot, -1);
+      this.server.blocking.unwatch(watched);
+      this.reservations.countWaiter(watched.slot, -1);
     }
     this.#watched.delete(waiter);
-    this.#owner.reservations.end(waiter);
+    this.reservations.end(waiter);
   }
 
   /** Has the waiters register again that wait in a slot where they may not stay. */
@@ -180,7 +176,7 @@ export class Session {
     for (const [waiter, keys] of this.#watched) {
       if (keys.values().every(({ slot }) => mayStay(slot))) continue;
       this.unwait(waiter);
-      this.reply(0, wakeReply(waiter));
+      this.#wake(waiter);
     }
   }
 }

@@ -11,7 +11,7 @@ import {
   type CommandEntry,
   FLAG_BITS,
 } from "../../../framework/entries.ts";
-import { type HeldLocks, LockTable } from "../lock_table.ts";
+import { type LockOwner, LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
@@ -65,7 +65,7 @@ export class SlotGuard implements Hold {
       blocking: server.blocking,
       slotOf: (key) => server.core.slotOf(key),
       whenSettled: server.whenSettled,
-      hasLocks: () => this.locks.isAny,
+      hasLocks: () => !this.locks.held.isEmpty,
       onChange: (slot) => {
         this.#updateAdmission(slot);
         if (this.reservations.has(slot)) onChange();
@@ -74,15 +74,15 @@ export class SlotGuard implements Hold {
     });
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
-      onSlots: (changed, pins) => {
-        for (const slot of changed) {
-          if (pins) slots.pin(slot, locks.isPinned(slot));
+      onChange: ({ shared, exclusive, whole }, pins) => {
+        if (whole !== undefined) {
+          slots.pinAll(locks.pinned.isLocked);
+          return routing.closeLanes((slot) => this.#isClosed(slot));
+        }
+        for (const slot of shared.concat(exclusive)) {
+          if (pins) slots.pin(slot, locks.pinned.isLocked(slot));
           this.#updateAdmission(slot);
         }
-      },
-      onAllSlots: () => {
-        slots.pinAll((slot) => locks.isPinned(slot));
-        routing.closeLanes((slot) => this.#isClosed(slot));
       },
       onReleased: onChange,
     });
@@ -90,11 +90,11 @@ export class SlotGuard implements Hold {
 
   /** Whether any command may have to wait. */
   get isAny(): boolean {
-    return this.locks.isAny || this.reservations.isAny;
+    return !this.locks.held.isEmpty || this.reservations.isAny;
   }
 
   #isClosed(slot: number): boolean {
-    return this.locks.isLocked(slot) || this.reservations.has(slot);
+    return this.locks.held.isLocked(slot) || this.reservations.has(slot);
   }
 
   #updateAdmission(slot: number): void {
@@ -136,7 +136,7 @@ export class SlotGuard implements Hold {
     flags: number,
     slots: readonly number[],
   ): boolean {
-    if (!this.locks.isAny || !usesData(entry)) return false;
+    if (this.locks.held.isEmpty || !usesData(entry)) return false;
     const entries = entry.traits.runsQueue
       ? client.queue.map((queued) => queued.entry)
       : [entry];
@@ -155,7 +155,7 @@ export class SlotGuard implements Hold {
     };
     // A client that a pipeline's command wakes is served before the next, as on one server.
     const own = this.#server.turns.client?.origin?.locks as
-      | HeldLocks
+      | LockOwner
       | undefined;
     return this.locks.blocks(this.#wanted, own);
   }
@@ -175,8 +175,9 @@ export class SlotGuard implements Hold {
     const { clock } = this.#server;
     const untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
     const proceed = (): void => client.resume(wait);
-    const waiter = { locks, owner: undefined, proceed };
-    const cancel = (): void => this.locks.cancel(waiter);
+    const age = { stamp: this.locks.newStamp(clock.nowMs()), id: "" };
+    const waiter = { age, locks, owner: undefined, proceed };
+    const cancel = (): void => void this.locks.cancel(waiter);
     const wait: Postponed = client.park({
       state: "postponed",
       reason: "lock",

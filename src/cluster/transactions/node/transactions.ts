@@ -10,19 +10,10 @@ import { DetachedExecutor } from "../../../scripting/node/detached_executor.ts";
 import type { Links } from "../../bus/links.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { ClusterView } from "../../topology/view.ts";
-import { Channels, type Port } from "../channels.ts";
+import { type Channel, Channels } from "../channels.ts";
 import { Coordinator } from "../coordinator.ts";
-import { BatchMode } from "../batch_mode.ts";
-import {
-  type Numbered,
-  REPLY,
-  type Reply,
-  REQUEST,
-  type Request,
-  resultBytesOf,
-} from "../messages.ts";
-import { Waiters } from "../waiters.ts";
-import { TRANSACTION_FLOWS, Wire, type WireEvents } from "../wire.ts";
+import { REPLY, REQUEST, type Request, resultBytesOf } from "../messages.ts";
+import { type Port, TRANSACTION_FLOWS, Wire } from "../wire.ts";
 import { ClientTransactions } from "./client_transactions.ts";
 import { Participant } from "./participant.ts";
 import { Resolver } from "./resolver.ts";
@@ -52,10 +43,6 @@ export class Transactions {
   readonly coordinator: Coordinator;
   readonly openTrial: OpenTrial;
   readonly copyBudget: CopyBudget;
-  readonly #server: Server;
-  readonly #routing: Routing;
-  readonly #onDrained: () => void;
-  readonly #batchMode: BatchMode;
   readonly #checks: SlotChecks;
   readonly #participant: Participant;
   readonly #resolver: Resolver;
@@ -65,51 +52,50 @@ export class Transactions {
 
   /** @param onDrained is called when slots that `drain` was asked about may be free */
   constructor(
-    server: Server,
-    links: Links,
-    routing: Routing,
+    readonly server: Server,
+    readonly links: Links,
+    readonly routing: Routing,
     map: () => ClusterMap,
-    onDrained: () => void,
+    readonly onDrained: () => void,
   ) {
+    const { clock, core: { x } } = server;
     const onChange = this.#onChange;
-    this.#server = server;
-    this.#routing = routing;
-    this.#onDrained = onDrained;
-    this.#batchMode = new BatchMode(server.process.favorThroughput);
+    const self = (): string => routing.view.me;
     const detached = new DetachedExecutor(server);
-    const waiters = new Waiters();
     const copyBudget = this.copyBudget = new CopyBudget(
       server.transient,
       server.process,
     );
     const channels = this.channels = new Channels({
-      self: () => routing.view.me,
-      links,
-      connectLocally: (events) => this.#connectLocally(events),
-      newMark: () => server.core.x.slotVersionsTick(),
-      hasRoom: (bytes) => server.heapRoom.take(bytes),
-      onWake: (...wakeUp) => waiters.wake(...wakeUp),
-      onLost: (channel) => waiters.noteLost(channel),
-    });
-    const idPrefix = randomId(server.random).slice(0, 16);
-    this.coordinator = new Coordinator({
-      clock: server.clock,
-      channels,
-      gathering: {
-        monotonicMs: () => server.clock.monotonicMs(),
-        setTimer: server.setTimer,
-        onWait: () => this.#batchMode.want(),
+      connect: (channel) =>
+        channel.node === self()
+          ? this.#connectLocally(channel)
+          : this.#connect(channel),
+      ownMark: (node) => node === self() ? x.slotVersionsTick() : undefined,
+      onNotice: (channel, { status, text, turn }) => {
+        if (status === "wounded") this.coordinator.wound(text);
+        else this.clients.waiters.get(text)?.wake(channel, turn);
       },
+      // The participant has forgotten its waiters.
+      onLost: (channel) => {
+        for (const waiter of this.clients.waiters.values()) {
+          if (waiter.channels.delete(channel)) waiter.wake(channel);
+        }
+      },
+    });
+    this.coordinator = new Coordinator({
+      clock,
+      channels,
       copyBudget,
-      idPrefix,
+      idPrefix: randomId(server.random).slice(0, 16),
       map,
-      self: () => routing.view.me,
+      newStamp: () => this.guard.locks.newStamp(clock.nowMs()),
     });
     this.clients = new ClientTransactions(
       server,
       detached,
       this.coordinator,
-      waiters,
+      self,
     );
     this.guard = new SlotGuard(
       server,
@@ -117,25 +103,23 @@ export class Transactions {
       () => this.#inDoubtCount > 0,
       onChange,
     );
-    this.#checks = new SlotChecks(server, routing);
+    const checks = this.#checks = new SlotChecks(server, routing);
     const trials = new Trials(
       server,
       detached,
       (isSuspended) => routing.suspendLanes(isSuspended),
     );
     this.openTrial = trials.open;
-    const participant = this.#participant = new Participant(
-      server,
+    const participant = this.#participant = new Participant(server, {
       routing,
-      this.guard,
-      this.#checks,
+      guard: this.guard,
+      checks,
       trials,
-      {
-        bytesMax: () => copyBudget.bytesMax,
-        unsentBytes: () => this.#unsentBytes,
-      },
+      copyBudget,
       onChange,
-    );
+      unsentBytes: () =>
+        this.#sessions.values().reduce((sum, one) => sum + one.unsentBytes, 0),
+    });
     this.#resolver = new Resolver(server, participant, channels, map);
     links.answer(
       PREFIXES_QUESTION,
@@ -147,44 +131,52 @@ export class Transactions {
     );
     links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
       const session = this.#newSession(peer.node);
-      const wire = new Wire(REPLY, REQUEST, {
+      const wire = session.port = new Wire(REPLY, REQUEST, {
         onMessage: (request) => participant.receive(session, request),
         onEnd: () => session.end(),
-        hasRoom: (bytes) => server.heapRoom.take(bytes),
-      });
-      wire.start(flow);
-      session.port = wire;
+      }, this.#hasRoom);
+      wire.flow = flow;
       return wire;
     });
   }
 
-  get #unsentBytes(): number {
-    let bytes = 0;
-    for (const { unsentBytes } of this.#sessions) bytes += unsentBytes;
-    return bytes;
-  }
+  readonly #hasRoom = (bytes: number): boolean =>
+    this.server.heapRoom.take(bytes);
 
   #newSession(node: string): Session {
-    const session = new Session(this.#server, {
-      reservations: this.guard.reservations,
-      onEnd: () => {
+    const session = new Session(
+      this.server,
+      this.guard.reservations,
+      node,
+      () => {
         this.#sessions.delete(session);
         this.#participant.abandon(session);
       },
-    }, node);
+    );
     this.#sessions.add(session);
     return session;
   }
 
-  /** Messages are deferred, and so delivered outside any turn. */
-  #connectLocally(events: WireEvents<Numbered<Reply>>): Port<Request> {
-    const session = this.#newSession(this.#routing.view.me);
+  #connect(channel: Channel): Port<Request> | undefined {
+    const wire = new Wire(REQUEST, REPLY, channel, this.#hasRoom);
+    const flow = this.links.open(channel.node, TRANSACTION_FLOWS, [], wire);
+    // The caller tries again, and finds out then.
+    if (flow === undefined) {
+      return void this.links.reach(channel.node).catch(() => {});
+    }
+    wire.flow = flow;
+    return wire;
+  }
+
+  /** Messages are not encoded, but deferred, and so delivered outside any turn. */
+  #connectLocally(events: Channel): Port<Request> {
+    const session = this.#newSession(events.node);
     session.port = {
       send: (reply, onSent) =>
         defer(() => {
           onSent?.();
           const substitute = onSent &&
-            events.decline!(reply.number, resultBytesOf(reply.message));
+            events.decline(reply.number, resultBytesOf(reply.message));
           events.onMessage(substitute ?? reply);
         }),
       close: () => defer(() => events.onEnd()),
@@ -208,7 +200,7 @@ export class Transactions {
 
   /** To be called when the view of the cluster is another one. */
   follow(before: ClusterView): void {
-    const { view } = this.#routing;
+    const { view } = this.routing;
     for (const session of this.#sessions) {
       if (!hasFallenSilent(session.node, before, view)) continue;
       // If it is only slow, it tries its transactions and blocked commands again.
@@ -220,7 +212,7 @@ export class Transactions {
 
   /** Sends away the waiters whose keys are no longer served here. */
   #dismissWaiters(): void {
-    const { view } = this.#routing;
+    const { view } = this.routing;
     const { isLeading } = this.#participant;
     for (const session of this.#sessions) {
       session.dismiss((slot) =>
@@ -247,12 +239,12 @@ export class Transactions {
   }
 
   get isWholeLocked(): boolean {
-    return this.guard.locks.isWhole;
+    return this.guard.locks.held.isWhole;
   }
 
   /** Resolves to whether `drain` has succeeded in time. */
   async whenDrained(slots: readonly number[]): Promise<boolean> {
-    const { clock } = this.#server;
+    const { clock } = this.server;
     const untilMs = clock.monotonicMs() + FREE_MS_MAX;
     while (!this.drain(slots)) {
       if (this.#isClosed || clock.monotonicMs() > untilMs) return false;
@@ -264,12 +256,12 @@ export class Transactions {
   readonly #onChange = (): void => {
     if (this.#isClosed) return;
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
-    if (this.#checks.isDraining) this.#onDrained();
+    if (this.#checks.isDraining) this.onDrained();
   };
 
   readonly #sweep = (): void => {
-    const { clock } = this.#server;
-    const { ledger } = this.#server.get(Storage);
+    const { clock } = this.server;
+    const { ledger } = this.server.get(Storage);
     const participant = this.#participant;
     const nowMs = clock.monotonicMs();
     this.#timer = undefined;
@@ -291,7 +283,7 @@ export class Transactions {
   /** The lines for `INFO cluster`. */
   infoLines(): string[] {
     const { committed, failed, retried } = this.coordinator.metrics;
-    const { prepared, decided } = this.#server.get(Storage).ledger;
+    const { prepared, decided } = this.server.get(Storage).ledger;
     return [
       `cluster_transactions_committed:${committed}`,
       `cluster_transactions_failed:${failed}`,
@@ -299,17 +291,12 @@ export class Transactions {
       `cluster_transactions_active:${this.#participant.branches.size}`,
       `cluster_transactions_in_doubt:${this.#inDoubtCount}`,
       `cluster_transactions_records:${prepared.size + decided.size}`,
+      `cluster_transactions_lock_waits:${this.guard.locks.waitCount}`,
       `cluster_transactions_lock_waiters:${this.guard.locks.waiting}`,
     ];
   }
 
-  cron(): void {
-    const { clock, stats } = this.#server;
-    this.#batchMode.cron(clock.monotonicMs(), stats.readsProcessed);
-  }
-
   close(): void {
-    this.#batchMode.close();
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.openTrial.close();

@@ -24,9 +24,10 @@ import type { DetachedExecutor } from "../../../scripting/node/detached_executor
 import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
 import { isStream } from "../../../types/stream/tag.ts";
 import { HAS_WAITER, Refusal, Retry, TOO_LARGE } from "../errors.ts";
-import type { Author, Command, Result, Wait } from "../messages.ts";
+import type { Author, Command, Header, Result, Wait } from "../messages.ts";
 import {
   ALLOWS_OOM,
+  bytesOf,
   DISCARD,
   MAY_BLOCK,
   NO_TOUCH,
@@ -34,7 +35,6 @@ import {
   SCRIPTED,
   type Statement,
 } from "../statement.ts";
-import { bytesOf, PackedStatement } from "../packed_statement.ts";
 import type { HeldMessage, RedoLog } from "../redo_log.ts";
 import { isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
@@ -59,12 +59,9 @@ export interface Workspace {
   readonly redo: RedoLog;
   /** The Unix time in milliseconds that all its commands see. */
   readonly nowMs: number;
-  /** Blocked clients would be served between its commands, if it were not for the batch. */
-  readonly isBatched: boolean;
+  readonly header: Header;
   /** It has run a command that may write. Otherwise its effects are only expiry. */
   mayHaveWritten: boolean;
-  /** The effects that its trials have replayed since one last stayed open. */
-  replayedBytes: number;
 }
 
 /** Replaying less is cheaper than keeping a trial open. */
@@ -144,16 +141,11 @@ export class Trials {
     const { keyspace, memoryCheck, pubsub, turns } = this.#server;
     const { open } = this;
     const { redo } = workspace;
-    let staysOpen = open.redo === redo;
-    let earlier = "";
-    if (!staysOpen) {
+    const earlier = open.redo === redo ? "" : redo.effects;
+    const staysOpen = open.redo === redo || earlier.length >= OPEN_BYTES_MIN;
+    if (open.redo !== redo) {
       open.close();
       this.#isOutOfMemory = !memoryCheck.isAmple && memoryCheck.isExceeded();
-      earlier = redo.effectsFor(commands);
-      workspace.replayedBytes += earlier.length;
-      staysOpen = workspace.replayedBytes >=
-        Math.max(OPEN_BYTES_MIN, redo.effects.length);
-      if (staysOpen) [earlier, workspace.replayedBytes] = [redo.effects, 0];
       this.#begin();
     }
     const slots = slotsOf(commands);
@@ -204,7 +196,8 @@ export class Trials {
     return commands.map((command, at) => {
       const { statement } = command;
       const entry = this.#admit(statement);
-      if (workspace.isBatched && workspace.mayHaveWritten) {
+      // Blocked clients would be served between the commands, if it were not for the batch.
+      if (workspace.header.isBatched && workspace.mayHaveWritten) {
         this.#checkWaiters(entry, statement.db);
       }
       const first = x.effectsCount();
@@ -285,9 +278,7 @@ export class Trials {
     client.context = CONTEXTS[flags & (SCRIPTED | MAY_BLOCK)];
     client.isNoTouch = (flags & NO_TOUCH) !== 0;
     client.trial!.isInternal = (flags & QUIET) !== 0;
-    if (statement instanceof PackedStatement) {
-      this.#detached.loadPacked(statement.packed);
-    } else this.#detached.load(statement.args);
+    this.#detached.load(statement.args);
     const refusal = admission.forScript(client, entry, {
       isReplay: false,
       isReadOnly: false,
@@ -383,7 +374,6 @@ export class Trials {
     entry: CommandEntry,
     first: number,
   ): void {
-    const { slots } = command;
     const isKept = !isDiscarded(command);
     const bytesMax = TRANSACTION_BYTES_MAX - workspace.redo.effects.length;
     const effects = isKept ? this.#effectsFrom(first, bytesMax) : "";
@@ -392,7 +382,7 @@ export class Trials {
       : this.#messages.filter(({ eventClass }) => eventClass !== "expired");
     if (effects === "" && messages.length === 0) return;
     workspace.mayHaveWritten ||= (entry.flagBits & CHANGE_FLAGS) !== 0;
-    workspace.redo.add({ round, slots, effects, messages });
+    workspace.redo.add({ round, effects, messages });
   }
 
   #effectsFrom(first: number, bytesMax: number): string {

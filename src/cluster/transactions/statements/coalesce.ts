@@ -6,13 +6,6 @@
 
 import type { Policy } from "../../../framework/forwarding_policy.ts";
 import type { Statement } from "../statement.ts";
-import { skipTexts, text } from "../codec.ts";
-import {
-  argumentOf,
-  countOf,
-  packedOf,
-  PackedStatement,
-} from "../packed_statement.ts";
 import type { Piece } from "../transaction.ts";
 import type { Context, Key } from "./context.ts";
 import { elementEnd, integerReply, isError, lineOf } from "./resp.ts";
@@ -27,117 +20,90 @@ export interface Split {
 
 /** One shard's groups, and its reply with the place of the next element. */
 interface Share {
-  readonly shard: number;
-  packed: string;
+  readonly args: string[];
   readonly slots: number[];
   reply: string;
   at: number;
 }
 
-/** Statements that run as one, with the slots of all their keys. */
+/** Statements that run as one, with the slots of all their keys, which the next round locks. */
 export class Coalesced {
   readonly statements: Statement[] = [];
-  readonly #policy: Groups;
   readonly #slots: number[] = [];
 
-  private constructor(policy: Groups) {
-    this.#policy = policy;
-  }
+  private constructor(readonly context: Context, readonly policy: Groups) {}
 
   /** Begins with a statement of whole groups that no key's value can make fail as a whole; undefined for any other. */
   static of(context: Context, statement: Statement): Coalesced | undefined {
     const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
-    const isPlain = policy?.kind === "groups" &&
-      spanning !== "all or none" && hasWholeGroups(statement, policy);
-    if (!isPlain) return undefined;
-    const coalesced = new Coalesced(policy);
-    coalesced.#add(context, statement);
-    return coalesced;
+    if (policy?.kind !== "groups" || spanning === "all or none") {
+      return undefined;
+    }
+    const coalesced = new Coalesced(context, policy);
+    return coalesced.#add(statement) ? coalesced : undefined;
   }
 
   /** Adds the next statement, if its reply has an element for each argument or is always the same. */
-  takes(context: Context, statement: Statement): boolean {
-    const { joining, size, trailing } = this.#policy;
-    const mayJoin = trailing === 0 &&
-      (joining === "first" || joining === "places" && size === 1) &&
-      isAlike(this.statements[0], statement) &&
-      hasWholeGroups(statement, this.#policy);
-    if (mayJoin) this.#add(context, statement);
-    return mayJoin;
-  }
-
-  #add({ facts }: Context, statement: Statement): void {
-    this.statements.push(statement);
-    if (statement.slots !== undefined) {
-      for (const slot of statement.slots) this.#slots.push(slot);
-      return;
-    }
-    const { args } = statement;
-    const { size, trailing } = this.#policy;
-    for (let at = 1; at < args.length - trailing; at += size) {
-      this.#slots.push(facts.slotOf(args[at]));
-    }
-  }
-
-  /**
-   * Has the next round lock the keys.
-   * @param isOnly the transaction has no other statements
-   */
-  lock(context: Context, isOnly: boolean): void {
-    const mode = context.modeOf(this.statements[0]);
-    const { transaction } = context;
-    if (!isOnly) {
-      for (const slot of this.#slots) {
-        transaction.lock(slot, mode);
-      }
-    } else if (mode === "shared") transaction.lockOnly(this.#slots, []);
-    else transaction.lockOnly([], this.#slots);
-  }
-
-  /**
-   * To be called when the keys are locked.
-   * @param keys are needed while some slot moves key by key, and must have been located
-   */
-  split(context: Context, keys?: readonly Key[]): Split {
-    const { map } = context.transaction;
-    const { size, trailing } = this.#policy;
-    let tail = "";
+  takes(statement: Statement): boolean {
+    const { joining, size, trailing } = this.policy;
     const [{ name, db, protocol, flags }] = this.statements;
-    const word = text.write(argumentOf(this.statements[0], 0));
+    return trailing === 0 &&
+      (joining === "first" || joining === "places" && size === 1) &&
+      statement.name === name && statement.db === db &&
+      statement.protocol === protocol && statement.flags === flags &&
+      this.#add(statement);
+  }
+
+  #groupCount({ args }: Statement): number {
+    return (args.length - 1 - this.policy.trailing) / this.policy.size;
+  }
+
+  #add(statement: Statement): boolean {
+    const { context, context: { facts, transaction }, policy: { size } } = this;
+    const count = this.#groupCount(statement);
+    if (count <= 0 || !Number.isInteger(count)) return false;
+    const mode = context.modeOf(statement);
+    this.statements.push(statement);
+    for (let at = 0; at < count; at++) {
+      const slot = statement.slots?.[at] ??
+        facts.slotOf(statement.args[1 + at * size]);
+      transaction.lock(slot, mode);
+      this.#slots.push(slot);
+    }
+    return true;
+  }
+
+  /** @param keys are needed while some slot moves key by key, and must have been located */
+  split(keys?: readonly Key[]): Split {
+    const { context, policy: { size, trailing } } = this;
+    const [{ name, args: [word], db, protocol, flags }] = this.statements;
+    const pieces: Piece[] = [];
     const shares: Share[] = [];
     const byShard: Share[] = [];
     /** By key. */
     const owners: Share[] = [];
-    for (const statement of this.statements) {
-      const cursor = { text: packedOf(statement), at: 0 };
-      skipTexts(cursor, 1);
-      for (let left = groupCount(statement, this.#policy); left > 0; left--) {
-        const start = cursor.at;
+    for (const { args } of this.statements) {
+      for (let at = 1; at < args.length - trailing;) {
         const slot = this.#slots[owners.length];
         const shard = keys
           ? context.shardOf(keys[owners.length])
-          : map.ownerOf(slot);
+          : context.transaction.map.ownerOf(slot);
         if (byShard[shard] === undefined) {
-          byShard[shard] = { shard, packed: word, slots: [], reply: "", at: 0 };
-          shares.push(byShard[shard]);
+          const statement = { name, args: [word], db, protocol, flags };
+          const slots: number[] = [];
+          pieces.push({ shard, command: { statement, slots } });
+          shares.push(
+            byShard[shard] = { args: statement.args, slots, reply: "", at: 0 },
+          );
         }
         const share = byShard[shard];
-        skipTexts(cursor, size);
-        share.packed += cursor.text.slice(start, cursor.at);
+        for (const end = at + size; at < end; at++) share.args.push(args[at]);
         share.slots.push(slot);
         owners.push(share);
       }
-      tail = cursor.text.slice(cursor.at);
     }
-    const pieces = shares.map(({ shard, packed, slots }): Piece => {
-      const count = 1 + size * slots.length + trailing;
-      const statement = new PackedStatement(
-        { name, db, protocol, flags },
-        count,
-        packed + tail,
-      );
-      return { shard, command: { statement, slots } };
-    });
+    const tail = trailing === 0 ? [] : this.statements[0].args.slice(-trailing);
+    for (const { args } of shares) args.push(...tail);
     return { pieces, join: (replies) => this.#join(replies, shares, owners) };
   }
 
@@ -146,7 +112,7 @@ export class Coalesced {
     shares: readonly Share[],
     owners: readonly Share[],
   ): string[] {
-    const { joining } = this.#policy;
+    const { joining } = this.policy;
     const error = replies.find(isError);
     if (error !== undefined || joining === "first") {
       return this.statements.map(() => error ?? replies[0]);
@@ -161,7 +127,7 @@ export class Coalesced {
     });
     let key = 0;
     return this.statements.map((statement) => {
-      const count = groupCount(statement, this.#policy);
+      const count = this.#groupCount(statement);
       let reply = `*${count}\r\n`;
       for (const end = key + count; key < end; key++) {
         const share = owners[key];
@@ -172,18 +138,4 @@ export class Coalesced {
       return reply;
     });
   }
-}
-
-function groupCount(statement: Statement, { size, trailing }: Groups): number {
-  return (countOf(statement) - 1 - trailing) / size;
-}
-
-function hasWholeGroups(statement: Statement, policy: Groups): boolean {
-  const count = groupCount(statement, policy);
-  return count > 0 && Number.isInteger(count);
-}
-
-function isAlike(one: Statement, other: Statement): boolean {
-  return one.name === other.name && one.db === other.db &&
-    one.protocol === other.protocol && one.flags === other.flags;
 }

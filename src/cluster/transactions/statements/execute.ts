@@ -7,7 +7,6 @@ import type { FanOutPlan } from "../../forwarding/plan.ts";
 import type { Subrequests } from "../../forwarding/subrequests.ts";
 import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
-import { plain } from "../packed_statement.ts";
 import type { Piece } from "../transaction.ts";
 import { Coalesced, type Split } from "./coalesce.ts";
 import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
@@ -92,9 +91,9 @@ export async function execute(
 ): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   const batch = new Batch();
-  for (const step of lockedSteps(context, statements, isLast)) {
+  for (const step of lockedSteps(context, statements)) {
     if (step instanceof Coalesced) {
-      batch.addSplit(step.split(context));
+      batch.addSplit(step.split());
       continue;
     }
     const { statement, keys } = step;
@@ -127,23 +126,18 @@ type Step = Coalesced | { readonly statement: Statement; readonly keys: Key[] };
 function lockedSteps(
   context: Context,
   statements: readonly Statement[],
-  isLast: boolean,
 ): Step[] {
   const steps: Step[] = [];
   let open: Coalesced | undefined = undefined;
   for (const statement of statements) {
-    if (open?.takes(context, statement)) continue;
+    if (open?.takes(statement)) continue;
     open = context.transaction.map.hasOpenSlots
       ? undefined
       : Coalesced.of(context, statement);
     steps.push(
       open ??
-        { statement: plain(statement), keys: context.lockKeys(statement) },
+        { statement, keys: context.lockKeys(statement) },
     );
-  }
-  const isOnly = isLast && steps.length === 1 && context.transaction.isUnused;
-  for (const step of steps) {
-    if (step instanceof Coalesced) step.lock(context, isOnly);
   }
   return steps;
 }
@@ -184,7 +178,7 @@ function add(
     batch.addWhole(statement, context.piece(statement, keys));
     return true;
   }
-  const split = Coalesced.of(context, statement)?.split(context, keys);
+  const split = Coalesced.of(context, statement)?.split(keys);
   if (split !== undefined) batch.addSplit(split);
   return split !== undefined;
 }

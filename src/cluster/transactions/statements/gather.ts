@@ -130,7 +130,6 @@ export async function gather(
   const slots = operands.filter(isHome).map(({ key }) => key.slot);
   const atHome = (one: Statement): Piece => ({
     shard: home,
-    // A round sees the earlier effects on the slots of any of its pieces.
     command: {
       statement: one,
       slots: one.name === statement.name ? slots : [slots[0]],

@@ -19,6 +19,10 @@ export function errorReply(text: string): string {
   return `-${text.replace(/[\r\n]/g, " ")}\r\n`;
 }
 
+export function nullArrayReply(protocol: number): string {
+  return protocol === 3 ? "_\r\n" : "*-1\r\n";
+}
+
 export function integerReply(value: number): string {
   return `:${value}\r\n`;
 }

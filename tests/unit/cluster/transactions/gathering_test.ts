@@ -1,8 +1,6 @@
-/** Who waits for a fuller batch and for how long, and when the scheduler's batch mode is on. */
+/** Who waits for a fuller batch and for how long. */
 
 import { strict as assert } from "node:assert";
-import { BatchMode } from "../../../../src/cluster/transactions/batch_mode.ts";
-import { Contention } from "../../../../src/cluster/transactions/contention.ts";
 import {
   ClientTiming,
   Gathering,
@@ -27,7 +25,7 @@ function run(count, thinkMs) {
     return () => void (event.callback = () => {});
   };
   const gathering = new Gathering(
-    { monotonicMs: () => nowMs, setTimer: after, onWait() {} },
+    { clock: { monotonicMs: () => nowMs }, setTimer: after },
     "one round trip",
   );
   const clients = Array.from(
@@ -81,48 +79,4 @@ Deno.test("clients that stay away cost the others little time", () => {
   const [waits] = run(12, thinkMs).waits;
   assert.ok(Math.max(...waits) <= 6);
   assert.ok(sum(waits) < 200, `${sum(waits)} ms of 2000`);
-});
-
-/** The periods in which the mode is on, for a rate that depends on it. */
-function periodsOn(readsPerPeriod) {
-  let [isOn, reads, count] = [false, 0, 0];
-  const mode = new BatchMode((value) => isOn = value);
-  for (let period = 0; period < 1000; period++) {
-    if (isOn) count++;
-    mode.cron(100 * period, reads += readsPerPeriod(isOn, period));
-  }
-  return count;
-}
-
-Deno.test("the batch mode is on while a node is busy, unless it does harm", () => {
-  assert.equal(periodsOn(() => 100), 0);
-  assert.ok(periodsOn(() => 2000) > 990);
-  assert.ok(periodsOn((_, period) => period < 100 ? 2000 : 0) <= 100);
-  assert.ok(periodsOn((isOn) => isOn ? 600 : 2000) < 15);
-});
-
-Deno.test("a pause of the process does not count against the batch mode", () => {
-  const changes = [];
-  const mode = new BatchMode((isOn) => changes.push(isOn));
-  let [nowMs, reads] = [0, 0];
-  for (let period = 0; period < 100; period++) {
-    mode.cron(
-      nowMs += period % 2 === 1 && period > 2 ? 400 : 100,
-      reads += 2000,
-    );
-  }
-  assert.deepEqual(changes, [true]);
-});
-
-Deno.test("batches lock in order while they conflict, and notice when they no longer do", () => {
-  const contention = new Contention();
-  const inOrder = (hasConflicts) =>
-    Array.from({ length: 320 }).filter(() => {
-      if (contention.expectsConflict()) return true;
-      contention.note(hasConflicts);
-    }).length;
-  assert.equal(inOrder(false), 0);
-  assert.ok(inOrder(true) > 300);
-  assert.ok(inOrder(false) < 100);
-  assert.equal(inOrder(false), 0);
 });

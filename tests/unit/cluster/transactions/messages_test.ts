@@ -7,6 +7,7 @@ import {
 } from "../../../../src/cluster/transactions/codec.ts";
 import {
   REPLY,
+  replyOf,
   REQUEST,
 } from "../../../../src/cluster/transactions/messages.ts";
 import { SeededRandom } from "../../../_support/mod.ts";
@@ -18,44 +19,50 @@ const statement = {
   protocol: 3,
   flags: 5,
 };
+const header = {
+  stamp: 2 ** 47,
+  id: "a-1",
+  waiter: "w",
+  step: "",
+  isUrgent: true,
+  isBatched: false,
+  author: { node: "n", id: 7 },
+};
 const MESSAGES = [
   [REQUEST, { kind: "decide", id: "a-1", anchors: [0, 16383] }],
   [REQUEST, {
-    ...{ kind: "run", id: "a-1", isFirst: true, mayWait: false, open: [7] },
+    ...{ kind: "run", header, isFirst: true, isWounded: false, open: [7] },
     locks: { shared: [7], exclusive: [8, 9], whole: "shared" },
     commands: [{ statement, slots: [8] }],
-    ...{
-      round: 2,
-      rollBackTo: undefined,
-      waiter: "w",
-      author: { node: "n", id: 7 },
-      votes: true,
-      decider: 0,
-    },
+    ...{ round: 2, rollBackTo: undefined, decider: 0, mark: 0 },
   }],
   [REQUEST, {
-    ...{ kind: "read", id: "a-2", isFirst: true, mayWait: false, open: [] },
+    ...{ kind: "read", isFirst: true, isWounded: true, open: [] },
+    header: { ...header, author: undefined },
     locks: { shared: [], exclusive: [], whole: undefined },
-    commands: [{ statement, slots: [8] }],
-    ...{ round: 1, rollBackTo: undefined, waiter: "", author: undefined },
-    ...{ votes: false, decider: undefined, mark: 2 ** 40 },
-  }],
-  [REPLY, {
-    ...{ status: "seen", text: "", anchor: 0, slotCount: 0, results: [] },
-    seen: { mark: 2 ** 40, stale: [8, 16383] },
-  }],
-  [REPLY, {
-    ...{ status: "written", text: "", anchor: 5, slotCount: 16384 },
-    results: [{
-      reply: "*-1\r\n",
-      hasEffects: false,
-      wait: {
-        timeoutMs: Number.MAX_SAFE_INTEGER,
-        againMs: 0,
-        lastArgument: "1-1",
-      },
+    commands: [{
+      statement,
+      slots: Array.from({ length: 20 }, (_, at) => 800 * at),
     }],
+    ...{ round: 1, rollBackTo: 1, decider: undefined, mark: 2 ** 40 },
   }],
+  [REPLY, replyOf("read", { mark: 2 ** 40, stale: [8, 16383] })],
+  [REPLY, replyOf("wake", { text: "w", turn: { key: "", step: "s" } })],
+  [
+    REPLY,
+    replyOf("written", {
+      ...{ anchor: 5, slotCount: 16384 },
+      results: [{
+        reply: "*-1\r\n",
+        hasEffects: false,
+        wait: {
+          timeoutMs: Number.MAX_SAFE_INTEGER,
+          againMs: 0,
+          lastArgument: "1-1",
+        },
+      }],
+    }),
+  ],
 ];
 
 Deno.test("a message is read as it was written", () => {
@@ -65,31 +72,11 @@ Deno.test("a message is read as it was written", () => {
   }
 });
 
-/** A request whose statement has so many arguments that they stay packed. */
-const PACKED = {
-  ...MESSAGES[1][1],
-  votes: "if written",
-  commands: [{
-    statement: { ...statement, args: Array(4).fill(statement.args).flat() },
-    slots: Array.from({ length: 20 }, (_, at) => 800 * at),
-  }],
-};
-
-Deno.test("packed arguments are those that were written", () => {
-  const text = REQUEST.write({ number: 1, message: PACKED });
-  const found = decode(REQUEST, text);
-  const [{ statement: { args, packed }, slots }] = found.message.commands;
-  assert.equal(typeof packed, "string");
-  assert.deepEqual(args, PACKED.commands[0].statement.args);
-  assert.deepEqual(slots, PACKED.commands[0].slots);
-  assert.equal(REQUEST.write(found), text);
-});
-
 Deno.test("a damaged message is refused, or is another valid one", () => {
   const random = new SeededRandom(1);
   let refused = 0;
   for (let round = 0; round < 30_000; round++) {
-    const [codec, message] = random.pick([...MESSAGES, [REQUEST, PACKED]]);
+    const [codec, message] = random.pick(MESSAGES);
     const text = codec.write({ number: 1, message });
     const at = random.integer(0, text.length - 1);
     const put = random.pick([

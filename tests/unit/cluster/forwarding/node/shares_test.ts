@@ -14,7 +14,7 @@ const CLIENTS = 6;
 function wrap(stack, { prototype }, name, wrapper) {
   const method = prototype[name];
   prototype[name] = function (...all) {
-    return wrapper(() => method.apply(this, all));
+    return wrapper(() => method.apply(this, all), this);
   };
   stack.defer(() => prototype[name] = method);
 }
@@ -27,7 +27,13 @@ function test(name, run, settings = "") {
       wrap(stack, Share, name, (call) => (counts[name]++, call()));
     }
     let isHolding = false;
-    wrap(stack, Gathering, "holds", (call) => isHolding || call());
+    const held = new Set();
+    wrap(
+      stack,
+      Gathering,
+      "holds",
+      (call, gathering) => isHolding ? held.add(gathering) : call(),
+    );
     await simulate(async (world) => {
       const cluster = await ForwardingCluster.start(world, 3, settings);
       const { servers, servers: [entry] } = cluster;
@@ -45,6 +51,8 @@ function test(name, run, settings = "") {
           client.postBytes(Buffer.concat(commands.map(encodeCommand)));
           await world.run(1);
         }
+        // The last commands may have come in pieces, and so joined another kind of batch.
+        for (const gathering of held) gathering.onDue();
       };
       await run({ world, cluster, servers, clients, keys, together, counts });
       for (const client of clients.filter(({ isClosed }) => !isClosed)) {
