@@ -45,6 +45,10 @@ export interface ProcessFigures {
   mainThreadCpuSeconds(): CpuSeconds;
   /** Blocks read from storage devices, not from the page cache; 0 where they are not counted. */
   blocksRead(): number;
+  /** How often the reactor has waited, received or sent. */
+  readonly socketCallCount?: (() => number) | undefined;
+  /** The cores that the process may use. */
+  readonly coreCount: number;
   totalSystemMemoryBytes(): number;
   /** The same, or the limit of the process's cgroup if that is lower. */
   memoryLimitBytes(): number;

@@ -25,7 +25,11 @@ export async function main(): Promise<void> {
   await serve({
     ...denoPlatform,
     clock: new SystemClock(monotonicMs, unixMs),
-    process: new DenoProcess(threadCpuSeconds, trimMalloc),
+    process: new DenoProcess(
+      threadCpuSeconds,
+      trimMalloc,
+      () => socketCalls?.callCount ?? 0,
+    ),
     files: new DenoFiles(deviceCalls, directWrite),
     releasePages,
     openReactor: (hasBell) =>

@@ -65,6 +65,8 @@ interface DiskWait {
 export class Watermark {
   /** Called when the watermark may have moved. */
   onAdvance: () => void = () => {};
+  /** How often the log has been synced. */
+  syncCount = 0;
   #state: DiskState = "unloaded";
   #medium: Medium | undefined = undefined;
   #waits: DiskWait[] = [];

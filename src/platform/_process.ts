@@ -11,6 +11,7 @@ const IS_BUN = "bun" in process.versions;
 
 /** The implementation of {@linkcode Platform.process}. */
 export class NodeProcess {
+  readonly coreCount: number = navigator.hardwareConcurrency;
   /** The last reading. */
   #residentBytes: number | undefined = undefined;
 

@@ -128,7 +128,7 @@ spanning(
     distance(test, 50);
     const waiter = await block(test, servers[0], "BLPOP", a, second, 2);
     const deleting = servers[2].call("DEL", second, c, test.keys[1]);
-    while (!locked.isAny) await world.run(1);
+    while (locked.held.isEmpty) await world.run(1);
     const replies = await send(client, ["RPUSH", a, "x"], ["LPOP", a]);
     assert.deepEqual(replies, [1, null]);
     assert.deepEqual(await waiter.reply(), [a, "x"]);

@@ -38,6 +38,7 @@ export class Link implements WireEvents {
   readonly #wire: Wire;
   readonly #clock: Clock;
   readonly #events: WireEvents;
+  readonly #traffic: { writeCount: number };
   /** Time within which the other side gives another sign of life. */
   #promisedMs: number;
   /** Something has come since the last look: reading the clock each time would cost more. */
@@ -52,11 +53,14 @@ export class Link implements WireEvents {
       readonly purpose: Purpose;
       readonly isOutgoing: boolean;
       readonly number: number;
+      /** Counts its writes. */
+      readonly traffic: { writeCount: number };
     },
   ) {
     this.#wire = wire;
     this.#clock = clock;
     this.#events = events;
+    this.#traffic = facts.traffic;
     this.peer = facts.peer;
     this.purpose = facts.purpose;
     this.isOutgoing = facts.isOutgoing;
@@ -68,6 +72,10 @@ export class Link implements WireEvents {
 
   get localAddress(): string {
     return this.#wire.stream.localAddress;
+  }
+
+  get remoteAddress(): string {
+    return this.#wire.stream.remoteAddress;
   }
 
   /** Begins to receive. */
@@ -144,6 +152,7 @@ export class Link implements WireEvents {
   }
 
   onSent(): void {
+    this.#traffic.writeCount++;
     this.#events.onSent();
   }
 

@@ -78,6 +78,8 @@ export type FlowAcceptor = (
 
 /** All cluster bus connections of a node, with the handlers of what arrives on them. */
 export class Links {
+  /** How often a link to another node has sent the messages of a turn. */
+  writeCount = 0;
   readonly #parts: LinksParts;
   readonly #peers = new Map<string, Peer>();
   /** Those that others have made, by node and purpose. */
@@ -376,7 +378,10 @@ export class Links {
     isOutgoing: boolean,
   ): Link {
     const number = ++this.#linkCount;
-    const facts = { peer, purpose, isOutgoing, number };
+    const traffic = peer.node === this.#parts.self.node
+      ? { writeCount: 0 }
+      : this;
+    const facts = { peer, purpose, isOutgoing, number, traffic };
     return new Link(wire, this.#parts.clock, events, facts);
   }
 

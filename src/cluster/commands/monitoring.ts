@@ -2,6 +2,7 @@
 
 import { slotsText } from "../../base/slot_ranges.ts";
 import { labels, type MetricsText } from "../../monitoring/metrics_text.ts";
+import { Storage } from "../../persistence/node/storage.ts";
 import type { ClusterNode } from "../node/cluster_node.ts";
 
 /** `# Cluster` */
@@ -20,6 +21,10 @@ export function clusterLines(node: ClusterNode | undefined): string[] {
     `cluster_node_name:${facts.nodename}`,
     `cluster_peers:${node.bus.peerCheck.text}`,
     ...consistencyLines(node),
+    `cluster_entry_node:${Number(node.sharedPort.isListening)}`,
+    `cluster_bus_writes:${node.links.writeCount}`,
+    `cluster_socket_calls:${node.server.process.socketCallCount?.() ?? 0}`,
+    `cluster_log_syncs:${node.server.get(Storage).watermark.syncCount}`,
     ...node.transactions.infoLines(),
     `cluster_node_formats:${facts.formats}`,
     `cluster_formats:${formats}`,

@@ -153,6 +153,7 @@ export class ClusterNode implements LocalNode, Sharding {
       onChange: (node) => {
         this.#offsets.forget(node);
         this.#departure?.follow();
+        this.sharedPort.noteLink(node);
         this.#replies = this.#newReplies(this.view);
         if (!this.links.isLinked(node)) this.shard.doubt(node);
         else this.catalog.peers.noteLinked(node);
@@ -206,7 +207,7 @@ export class ClusterNode implements LocalNode, Sharding {
       isStoreWritable,
     });
     this.#login = new NodeLogin(server, secrets);
-    this.sharedPort = new SharedPort(server);
+    this.sharedPort = new SharedPort(server, links, () => this.view.me);
     this.forwarding = new Forwarding(
       server,
       routing,

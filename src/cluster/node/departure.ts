@@ -80,6 +80,7 @@ export class Departure implements LateReplicas {
     const { forwarding, shard } = this.#node;
     this.#drainsUntilMs = clock.monotonicMs() + DRAIN_MS_MAX;
     forwarding.drain(true);
+    this.#node.sharedPort.noteLeaving(true);
     shard.checkCondition();
     this.#hasBegun = true;
     this.#hasOffered = false;
@@ -105,6 +106,7 @@ export class Departure implements LateReplicas {
     this.#hasBegun = false;
     this.#drainsUntilMs = Infinity;
     this.#node.forwarding.drain(false);
+    this.#node.sharedPort.noteLeaving(false);
     this.#node.shard.checkCondition();
     this.#catchUp.end();
   }

@@ -2,6 +2,7 @@
 
 import type { Server } from "../../server/server.ts";
 import type { Links } from "../bus/links.ts";
+import type { SharedPort } from "./shared_port.ts";
 import type { Forwarding } from "../forwarding/node/forwarding.ts";
 import type { SlotJournal } from "../slot_migration/node/slot_journal.ts";
 import type { ClusterView } from "../topology/view.ts";
@@ -26,6 +27,7 @@ export interface LocalNode {
   readonly routing: Routing;
   readonly transactions: Transactions;
   readonly forwarding: Forwarding;
+  readonly sharedPort: SharedPort;
   readonly shard: NodeShard;
   readonly journal: SlotJournal;
   /** Slot migration and the removal of stray keys depend on each other. */

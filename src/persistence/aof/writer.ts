@@ -527,6 +527,7 @@ export class AofWriter implements Sink, Medium {
   #noteOnDisk(offset: number): void {
     this.#syncedOffset = Math.max(this.#syncedOffset, offset);
     const { watermark } = this.#parts;
+    watermark.syncCount++;
     // This may be the middle of a command, in which no wait may end.
     if (watermark.isAwaited) this.scheduleCommit();
     else watermark.advance();

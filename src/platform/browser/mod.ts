@@ -62,6 +62,7 @@ export function browserPlatform(
       cpuSeconds: () => NO_CPU_TIME,
       mainThreadCpuSeconds: () => NO_CPU_TIME,
       blocksRead: () => 0,
+      coreCount: 1,
       totalSystemMemoryBytes: () => MEMORY_BYTES,
       memoryLimitBytes: () => MEMORY_BYTES,
     },

@@ -104,6 +104,8 @@ export function pointerTo(view: ArrayBufferView): Deno.PointerValue {
 
 /** One thread's socket calls. Failures are -1 or false. */
 export class SocketCalls {
+  /** The calls of `wait`, `receive` and `send`. */
+  callCount = 0;
   /** The clock of `setTimer`. */
   readonly monotonicMs: () => number;
   /** The buffer for reads whose reader offers no other. */
@@ -225,6 +227,7 @@ export class SocketCalls {
 
   /** Waits for events; returns how many there are for `descriptorAt` and `eventsAt`. */
   wait(set: number, timeoutMs: number): number {
+    this.callCount++;
     return this.#libc.epoll_wait(set, this.#eventsAt, EVENTS_MAX, timeoutMs);
   }
 
@@ -246,6 +249,7 @@ export class SocketCalls {
   receive(descriptor: number, bytes: Uint8Array): number {
     const view = bytes as Uint8Array<ArrayBuffer>;
     const count = sizeOf(view.length);
+    this.callCount++;
     return bytes === this.input
       ? this.#libc.recvOwn(descriptor, this.#inputAt, count, MSG_DONTWAIT)
       : this.#libc.recv(descriptor, view, count, MSG_DONTWAIT);
@@ -259,6 +263,7 @@ export class SocketCalls {
     count: number,
   ): number {
     const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
+    this.callCount++;
     if (count >= 0 && count <= SHORT_BYTES) {
       const short = this.#short;
       for (let i = 0; i < count; i++) short[i] = source[start + i];

@@ -11,6 +11,7 @@ export class DenoProcess extends NodeProcess {
   constructor(
     threadCpuSeconds?: () => CpuSeconds,
     readonly trimMalloc?: () => void,
+    readonly socketCallCount?: () => number,
   ) {
     super();
     this.#threadCpuSeconds = threadCpuSeconds;

@@ -314,6 +314,7 @@ export class SimulatedServer implements Clock {
       }),
       mainThreadCpuSeconds: () => ({ user: 0, system: 0 }),
       blocksRead: () => 0,
+      coreCount: 2,
       totalSystemMemoryBytes: () => 8 * 1024 ** 3,
       memoryLimitBytes: () => this.memoryLimitBytes,
       operatingSystem: () => "simulated",
