@@ -4,7 +4,7 @@
  */
 
 import { OUTPUT_STALL_BYTES } from "../../base/limits.ts";
-import type { ProcessFigures } from "../../base/platform.ts";
+import type { Services } from "../../framework/services.ts";
 import type { TransientMemory } from "../../framework/transient_memory.ts";
 import { WaitQueue } from "../../framework/wait.ts";
 
@@ -33,10 +33,11 @@ export class CopyBudget {
   /** The copies that have been released since the last collection. */
   #garbageBytes = 0;
 
-  constructor(
-    readonly transient: TransientMemory,
-    readonly heap: Pick<ProcessFigures, "collectGarbage">,
-  ) {}
+  readonly transient: TransientMemory;
+
+  constructor(readonly server: Pick<Services, "process" | "transient">) {
+    this.transient = server.transient;
+  }
 
   /** V8 would let the copies pile up to several times the budget. */
   release(copiedBytes: number): void {
@@ -44,7 +45,7 @@ export class CopyBudget {
     this.#garbageBytes += copiedBytes;
     if (this.#garbageBytes < this.transient.bytesMax) return;
     this.#garbageBytes = 0;
-    this.heap.collectGarbage();
+    this.server.process.collectGarbage();
   }
 
   /** Whether the rest of the node, such as replies that clients have yet to read, takes all memory. */
@@ -93,17 +94,14 @@ export class CopyBudget {
 
 /** The share of one command or transaction in the memory for replies. */
 export class ReplyClaim {
-  readonly #budget: CopyBudget;
   #totalBytes = 0;
   #heldBytes = 0;
 
-  constructor(budget: CopyBudget) {
-    this.#budget = budget;
-  }
+  constructor(readonly budget: CopyBudget) {}
 
   /** Asks for room for further bytes. `later`: others have it at the moment. */
   take(bytes: number): "granted" | "later" | "never" {
-    const budget = this.#budget;
+    const budget = this.budget;
     this.#totalBytes += bytes;
     if (this.#totalBytes <= SHORT_REPLY_BYTES) return "granted";
     const { bytesMax } = budget;
@@ -117,8 +115,8 @@ export class ReplyClaim {
 
   release(): void {
     if (this.#heldBytes === 0) return;
-    this.#budget.replyBytes -= this.#heldBytes;
-    this.#budget.release(this.#heldBytes * REPLY_COPIES);
+    this.budget.replyBytes -= this.#heldBytes;
+    this.budget.release(this.#heldBytes * REPLY_COPIES);
     this.#heldBytes = 0;
   }
 

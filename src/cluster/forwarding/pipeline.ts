@@ -401,7 +401,7 @@ export class Pipeline implements PartOwner {
       first.end = rest.command.length;
     }
     // A later node has counted its time anew.
-    if (rest.leftMs !== undefined && first.details !== undefined) {
+    if (rest.leftMs < Infinity && first.details !== undefined) {
       first.details.untilMs ??= clock.monotonicMs() + rest.leftMs;
     }
     const [word, , node = ""] = text.split(" ");

@@ -31,8 +31,8 @@ export type ClientIdentity = readonly string[];
 
 /** How a command goes on elsewhere that has waited for keys. */
 export interface WaitRest {
-  /** Milliseconds left to it; undefined: it waits for ever. */
-  readonly leftMs: number | undefined;
+  /** Milliseconds left to it, which may be `Infinity`. */
+  readonly leftMs: number;
   /**
    * The command as RESP; undefined: as it came. `$` in XREAD stands for the end of the
    * stream as it was when the client asked, and would be another one now.
@@ -46,7 +46,7 @@ const COMMAND_BYTES_MAX = LINK_MESSAGE_BYTES_MAX / 2;
 /** The words for it behind those of a refusal. */
 export function restWords({ leftMs, command }: WaitRest): readonly string[] {
   const isShort = command !== undefined && command.length <= COMMAND_BYTES_MAX;
-  return [String(leftMs ?? ""), isShort ? fromBytes(command) : ""];
+  return [String(leftMs), isShort ? fromBytes(command) : ""];
 }
 
 /** How a session has ended. After `exceeded`, the same commands would end the next one too. */
@@ -184,7 +184,7 @@ export class Session implements FlowEvents {
     this.user = undefined;
     const [how, text = "", leftMs, command] = words ?? [];
     const rest = {
-      leftMs: leftMs ? Number(leftMs) : undefined,
+      leftMs: Number(leftMs ?? Infinity),
       command: command ? toBytes(command) : undefined,
     };
     if (how === "refused") user?.onEnd({ how, text, rest });

@@ -211,18 +211,12 @@ export class ClusterNode implements LocalNode, Sharding {
     this.forwarding = new Forwarding(
       server,
       routing,
-      links,
       transactions,
       () => catalog.document?.clear(),
       this.code,
     );
     this.events = new ClusterEvents(server, links, view);
-    receiveProxyClients(
-      server,
-      links,
-      () => this.#hasData,
-      (id) => transactions.holdOf(id),
-    );
+    receiveProxyClients(transactions, () => this.#hasData);
     this.shard = new NodeShard(
       server,
       tracker,

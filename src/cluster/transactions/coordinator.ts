@@ -51,6 +51,8 @@ export interface CoordinatorParts {
 /** One client's transaction, or one batch, over all its attempts. */
 export class Job {
   author: Author | undefined = undefined;
+  /** The client, if its command may block. */
+  waiter: Waiter | undefined = undefined;
   attempt: Transaction | undefined = undefined;
   untilMs = 0;
   /** The time lost to earlier attempts, and that in which this one had no reply. */
@@ -61,8 +63,7 @@ export class Job {
   /** Its replies are known to be long, so it runs after the others of which that is known. */
   isLong = false;
 
-  /** @param waiter the client, if its command may block */
-  constructor(readonly kind: RunKind = "run", readonly waiter?: Waiter) {}
+  constructor(readonly kind: RunKind = "run") {}
 
   get hasMostlyWaited(): boolean {
     return this.waitedMs > TRANSACTION_MS_MAX / 2;
@@ -148,7 +149,8 @@ export class Coordinator {
             error.message === TOO_SLOW && job.hasMostlyWaited;
           throw isBlocked ? new Refusal(BLOCKED) : error;
         }
-        const { isConflict, message } = error;
+        const { message, status } = error;
+        const isConflict = status === "conflict";
         if (message === NO_ROOM && !job.isLong && !job.failsFast) {
           job.isLong = true;
           return this.#inTurn(job, body);

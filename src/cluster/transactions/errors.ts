@@ -29,8 +29,11 @@ export const BLOCKED =
 
 /** Nothing has changed, and another attempt may succeed. The message is an error text. */
 export class Retry {
-  /** @param isConflict it met another transaction's lock, so the next attempt need not wait */
-  constructor(readonly message: string, readonly isConflict: boolean = false) {}
+  /** @param status after a conflict with another transaction's lock, the next attempt need not wait */
+  constructor(
+    readonly message: string,
+    readonly status: "retry" | "conflict" = "retry",
+  ) {}
 }
 
 /** Nothing has changed, and the client gets the message as an error. */

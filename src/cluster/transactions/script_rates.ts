@@ -3,6 +3,7 @@
  * hash tags do, and the advice for them.
  */
 
+import type { Clock } from "../../base/interfaces.ts";
 import { quoteArgument } from "../../config/mod.ts";
 import { KeyPrefixes, type PrefixCounts } from "./key_prefixes.ts";
 
@@ -40,21 +41,18 @@ export function adviceFor(prefix: string | undefined, rate: number): string {
 
 /** Counts one node's cross-shard scripts in tumbling windows. */
 export class ScriptRates {
-  readonly #monotonicMs: () => number;
-  readonly #warn: (prefix: string, rate: number) => void;
   readonly #prefixes = new KeyPrefixes();
   #startMs = -Infinity;
   #rates: PrefixCounts = [];
   readonly #warned = new Set<string>();
   #periodEndMs = -Infinity;
 
+  /** @param isHidden whether the log must not name a prefix */
   constructor(
-    monotonicMs: () => number,
-    warn: (prefix: string, rate: number) => void,
-  ) {
-    this.#monotonicMs = monotonicMs;
-    this.#warn = warn;
-  }
+    readonly clock: Clock,
+    readonly log: { warning(message: string): void },
+    readonly isHidden: () => boolean,
+  ) {}
 
   /** Counts a script by its first key. */
   note(key: string): void {
@@ -69,7 +67,7 @@ export class ScriptRates {
   }
 
   #advance(): void {
-    const nowMs = this.#monotonicMs();
+    const nowMs = this.clock.monotonicMs();
     const ageMs = nowMs - this.#startMs;
     if (ageMs < WINDOW_MS) return;
     const isRecent = ageMs < 2 * WINDOW_MS;
@@ -86,7 +84,7 @@ export class ScriptRates {
         continue;
       }
       this.#warned.add(prefix);
-      this.#warn(prefix, rate);
+      this.log.warning(adviceFor(this.isHidden() ? undefined : prefix, rate));
     }
   }
 }

@@ -1,5 +1,8 @@
 /** A command of a cross-shard transaction. */
 
+import type { Client } from "../../framework/client.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
+
 /** A command's effects are not kept: it is only evaluated. */
 export const DISCARD = 1;
 /** It causes no keyspace notifications. */
@@ -24,6 +27,17 @@ export interface Statement {
   readonly flags: number;
   /** Only at the coordinator: the slots of its keys, if routing has found them. */
   readonly slots?: readonly number[] | undefined;
+}
+
+export function statementOf(
+  { isNoTouch, protocol }: Client,
+  { fullName: name }: CommandEntry,
+  args: readonly string[],
+  db: number,
+  slots?: readonly number[],
+): Statement {
+  const flags = isNoTouch ? NO_TOUCH : 0;
+  return { name, args, db, protocol: protocol === 3 ? 3 : 2, flags, slots };
 }
 
 /** The bytes that are counted for each argument besides its own. */

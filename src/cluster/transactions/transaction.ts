@@ -12,7 +12,6 @@ import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
 import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel } from "./channels.ts";
 import {
-  BLOCKED,
   OutcomeUnknown,
   Refusal,
   Retry,
@@ -77,8 +76,7 @@ const NO_REPLY = replyOf("read");
 /** Keeps a branch for each shard, and sends the branches their requests. */
 export class Transaction {
   /** Of a `read`: the slots whose values may not have been current when it began (T12). */
-  readonly staleSlots: number[] = [];
-  readonly #parts: TransactionParts;
+  readonly staleSlots: Set<number> = new Set();
   readonly #branches = new Map<number, Branch>();
   readonly #locked = new Map<number, LockMode>();
   #whole: LockMode | undefined = undefined;
@@ -95,19 +93,17 @@ export class Transaction {
   /** `stalled`: `pollStall` has found it awaiting the same replies before. */
   #replies: "complete" | "awaited" | "stalled" = "complete";
 
-  constructor(readonly map: ClusterMap, parts: TransactionParts) {
-    this.#parts = parts;
-  }
+  constructor(readonly map: ClusterMap, readonly parts: TransactionParts) {}
 
   get id(): string {
-    return this.#parts.header.id;
+    return this.parts.header.id;
   }
 
   /** Has the next round lock a slot, at its owner and at the target of its migration. */
   lock(slot: number, mode: LockMode): void {
     const owner = this.map.ownerOf(slot);
     if (owner === NOBODY) throw new Retry(UNSERVED);
-    if (this.#parts.kind === "read") return;
+    if (this.parts.kind === "read") return;
     const held = this.#locked.get(slot);
     if (held === mode || held === "exclusive") return;
     this.#locked.set(slot, mode);
@@ -179,7 +175,7 @@ export class Transaction {
   /** Takes the work of branches into requests, and sends those. */
   #runIn(branches: readonly Branch[], decider?: number): Promise<void> {
     const { map } = this;
-    const { kind, header, marks, channelTo } = this.#parts;
+    const { kind, header, marks, channelTo } = this.parts;
     return this.#ask(branches, (branch) => {
       const { shared, exclusive, whole, commands, rollBackTo } = branch;
       const isFirst = branch.channel === undefined;
@@ -225,7 +221,7 @@ export class Transaction {
           if (--left > 0) return;
           this.#replies = "complete";
           resolve();
-        }, this.#parts.claim)
+        }, this.parts.claim)
       );
     });
   }
@@ -236,12 +232,14 @@ export class Transaction {
       const isAsked = this.#phase === "deciding";
       return isAsked ? new OutcomeUnknown() : new Retry(UNREACHABLE);
     }
-    if (reply.status === "conflict") return new Retry(BLOCKED, true);
-    if (reply.status === "retry") return new Retry(reply.text);
-    if (reply.status === "failed") return new Refusal(reply.text);
+    const { status, text } = reply;
+    if (status === "conflict" || status === "retry") {
+      return new Retry(text, status);
+    }
+    if (status === "failed") return new Refusal(text);
     branch.reply = reply;
     branch.anchor ??= reply.anchor;
-    for (const slot of reply.stale) this.staleSlots.push(slot);
+    for (const slot of reply.stale) this.staleSlots.add(slot);
     this.#receivedBytes += resultBytesOf(reply);
     const isTooLarge = this.#receivedBytes > TRANSACTION_BYTES_MAX;
     return isTooLarge ? new Refusal(TOO_LARGE) : undefined;
@@ -329,7 +327,7 @@ export class Transaction {
    */
   abort(isInDoubt: boolean, isKept?: (node: string) => boolean): void {
     this.#phase = "over";
-    if (this.#parts.kind === "read") return;
+    if (this.parts.kind === "read") return;
     this.#tell(isInDoubt ? "doubt" : "abort", isKept);
   }
 

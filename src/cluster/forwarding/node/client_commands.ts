@@ -64,6 +64,12 @@ export class ClientCommands implements ForwardedCommands, PipelineOwner {
       this.client.port.outputBytes() <= GATHERED_BYTES_MAX;
   }
 
+  /** When the wait of its command ends, on the monotonic clock, if that has waited before. */
+  get deadlineMs(): number | undefined {
+    const { client: { waitsUntilMs }, server: { clock } } = this;
+    return waitsUntilMs && clock.monotonicMs() + waitsUntilMs - clock.nowMs();
+  }
+
   /** Whether the client's next command would overtake a transaction. */
   get hasPipelined(): boolean {
     return !this.#pipelined.isEmpty;

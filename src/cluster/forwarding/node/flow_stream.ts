@@ -11,7 +11,6 @@ const NOTHING = new Uint8Array(0);
 /** The socket of a proxy client. */
 export class FlowStream implements Stream, FlowEvents {
   readonly descriptor = -1;
-  readonly remoteAddress: string;
   readonly localAddress = "";
   readonly isUnix = false;
   readonly isLoopback = false;
@@ -27,7 +26,6 @@ export class FlowStream implements Stream, FlowEvents {
   refusal: string | undefined = undefined;
   /** How that command goes on, if it has waited for keys. */
   rest: WaitRest | undefined = undefined;
-  readonly #flow: Flow;
   /** Pieces that have not been read. */
   readonly #unread: Uint8Array[] = [];
   #reader: ByteReader | undefined = undefined;
@@ -35,17 +33,14 @@ export class FlowStream implements Stream, FlowEvents {
   /** The callback of a `send` that has found no room. */
   #onRoom: ((count: number) => void) | undefined = undefined;
 
-  constructor(flow: Flow, remoteAddress: string) {
-    this.#flow = flow;
-    this.remoteAddress = remoteAddress;
-  }
+  constructor(readonly flow: Flow, readonly remoteAddress: string) {}
 
   // -------------------------------------------------------------------- Stream
 
   receive(reader: ByteReader, bytesMax: number = READ_BYTES_MAX): void {
     this.#reader = reader;
     this.#readBytesMax = bytesMax;
-    if (this.#unread.length > 0 || this.#flow.isEnded) {
+    if (this.#unread.length > 0 || this.flow.isEnded) {
       queueMicrotask(this.#deliverUnread);
     }
   }
@@ -54,7 +49,7 @@ export class FlowStream implements Stream, FlowEvents {
     if (this.#reader === undefined) return;
     const piece = this.#unread.shift();
     if (piece !== undefined) this.#deliver(piece);
-    else if (this.#flow.isEnded) this.#deliver(NOTHING);
+    else if (this.flow.isEnded) this.#deliver(NOTHING);
   };
 
   #deliver(piece: Uint8Array): void {
@@ -64,7 +59,7 @@ export class FlowStream implements Stream, FlowEvents {
       this.#unread.unshift(piece.slice(this.#readBytesMax));
       piece = piece.subarray(0, this.#readBytesMax);
     }
-    this.#flow.taken(piece.length);
+    this.flow.taken(piece.length);
     reader.take(piece, 0, piece.length);
     this.onProgress?.(piece.length);
   }
@@ -75,7 +70,7 @@ export class FlowStream implements Stream, FlowEvents {
     count: number,
     done: (count: number) => void,
   ): void {
-    const flow = this.#flow;
+    const flow = this.flow;
     // The reader learns of the failure, as the end of the stream.
     if (flow.isEnded) this.#unread.length = 0;
     const sent = flow.isEnded
@@ -99,7 +94,7 @@ export class FlowStream implements Stream, FlowEvents {
   async write(bytes: Uint8Array): Promise<number> {
     // The memory that the bytes are in may move during a wait.
     const piece = bytes.slice(0, FLOW_PIECE_BYTES);
-    while (!this.#flow.isEnded) {
+    while (!this.flow.isEnded) {
       const sent = await new Promise<number>((resolve) =>
         this.send(piece, 0, piece.length, resolve)
       );
@@ -110,9 +105,9 @@ export class FlowStream implements Stream, FlowEvents {
 
   close(): void {
     const { refusal, rest } = this;
-    if (this.isBeyondLimit()) this.#flow.end("exceeded");
-    else if (refusal === undefined) this.#flow.end("closed");
-    else this.#flow.end("refused", refusal, ...rest ? restWords(rest) : []);
+    if (this.isBeyondLimit()) this.flow.end("exceeded");
+    else if (refusal === undefined) this.flow.end("closed");
+    else this.flow.end("refused", refusal, ...rest ? restWords(rest) : []);
     this.#release();
   }
 

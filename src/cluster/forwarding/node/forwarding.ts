@@ -24,7 +24,6 @@ import {
   TransactionPlan,
 } from "../plan.ts";
 import { Sessions } from "../sessions.ts";
-import type { Links } from "../../bus/links.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import {
@@ -35,8 +34,9 @@ import {
 import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
 import { isClusterTool, observeOpening } from "./cluster_tools.ts";
-import { inlineFieldset } from "./forwarded_fieldsets.ts";
+import { inlineFieldset } from "./fieldsets.ts";
 import {
+  frameArgumentBytes,
   frameArguments,
   frameByteCount,
   frameBytes,
@@ -47,7 +47,7 @@ import { hasOneKey, isRepeatable, readAhead } from "./read_ahead.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 import { watchElsewhere } from "./remote_watches.ts";
-import { type AfterFlush, deadlineOf, Spanning } from "./spanning.ts";
+import { type AfterFlush, Spanning } from "./spanning.ts";
 import {
   isExecElsewhere,
   isQueuedElsewhere,
@@ -94,13 +94,12 @@ export class Forwarding implements Hold {
   constructor(
     readonly server: Server,
     readonly routing: Routing,
-    links: Links,
     readonly transactions: Transactions,
     afterFlush: AfterFlush,
     readonly catalog: CodeCatalog,
   ) {
-    const { clients, coordinator, copyBudget } = transactions;
-    this.#spanning = new Spanning(server, clients, copyBudget, afterFlush);
+    const { coordinator, links } = transactions;
+    this.#spanning = new Spanning(server, transactions, afterFlush);
     this.#sessions = new Sessions(links);
     this.#dispatcher = new Dispatcher(server, coordinator, this.#sessions);
   }
@@ -110,10 +109,9 @@ export class Forwarding implements Hold {
    * and might not say so. What it has answered before is given time to arrive.
    */
   use(map: ClusterMap): void {
-    const replaced = new Set(this.map?.leaders()).difference(
-      new Set(map.leaders()),
-    );
+    const replaced = new Set(this.map?.leaders());
     this.map = map;
+    for (const node of map.leaders()) replaced.delete(node);
     for (const node of replaced) this.#abandonLater(node, HANDOVER_MS_MAX);
   }
 
@@ -163,10 +161,16 @@ export class Forwarding implements Hold {
   verdict(client: Client, entry: CommandEntry): Verdict {
     const verdict = this.#verdict(client, entry);
     if (verdict !== this.#elsewhere) return verdict;
+    const { copyBudget } = this.transactions;
+    if (!copyBudget.hasArguments) return verdict;
+    // A transaction waits for the memory of earlier ones.
     const isTransaction = client.inMulti
       ? entry.traits.runsQueue && this.#stateOf(client).transaction!.isSpanning
       : this.#plan.kind === "spanning" && entry.traits.watch === undefined;
-    return isTransaction && this.#spanning.queueFor(client) || verdict;
+    const bytes = client.inMulti
+      ? client.multiBytes
+      : frameArgumentBytes(this.server.core);
+    return isTransaction && copyBudget.queueFor(bytes) || verdict;
   }
 
   #verdict(client: Client, entry: CommandEntry): Verdict {
@@ -280,14 +284,9 @@ export class Forwarding implements Hold {
   }
 
   #stateOf(client: Client): ClientCommands {
-    if (client.forwarded !== undefined) {
-      return client.forwarded as ClientCommands;
-    }
-    const state = new ClientCommands(
-      this.server,
-      this.#upstreamOf(client),
-      client,
-    );
+    if (client.forwarded) return client.forwarded as ClientCommands;
+    const upstream = this.#upstreamOf(client);
+    const state = new ClientCommands(this.server, upstream, client);
     client.forwarded = state;
     this.#clients.add(state);
     return state;
@@ -318,9 +317,7 @@ export class Forwarding implements Hold {
       new TransactionPlan();
     transaction.addKeys(this.#plan, map);
     for (const slot of request.keys().map((key) => request.slot(key))) {
-      if (!transaction.watched.has(slot)) {
-        transaction.watched.set(slot, map.leaderOf(slot));
-      }
+      transaction.watched.getOrInsert(slot, map.leaderOf(slot));
     }
     return refusal === undefined ? undefined : this.#elsewhere;
   }
@@ -336,19 +333,17 @@ export class Forwarding implements Hold {
     const found = this.#plan;
     if (this.#isDraining) return false;
     const isWatch = entry.traits.watch === "begins";
+    const isSpanning = found.kind === "spanning" && !isWatch;
     if (state.hasPipelined) {
-      const follows = found.kind === "spanning" && !isWatch &&
-        this.#spanning.mayFollow(state, entry);
-      if (follows) this.#spanning.command(state, entry, true, found.slots);
-      return follows;
-    }
-    if (client.inMulti) return this.#takeQueued(state, entry);
-    if (found.kind === "whole" && !isWatch) this.#forward(state, entry, found);
-    else if (state.isBusy) return false;
+      // It may follow the client's transactions into their batch.
+      const kind = this.transactions.clients.kindOf(client, [entry]);
+      if (!isSpanning || !state.running!.member?.takes(kind)) return false;
+    } else if (client.inMulti) return this.#takeQueued(state, entry);
+    else if (state.isBusy && (found.kind !== "whole" || isWatch)) return false;
+    if (isSpanning) this.#spanning.command(state, entry, found.slots);
     else if (isWatch) watchElsewhere(state, entry);
-    else if (found.kind === "spanning") {
-      this.#spanning.command(state, entry, true, found.slots);
-    } else this.#fanOut(state, entry, found as FanOutPlan);
+    else if (found.kind === "whole") this.#forward(state, entry, found);
+    else this.#fanOut(state, entry, found as FanOutPlan);
     return true;
   }
 
@@ -358,11 +353,7 @@ export class Forwarding implements Hold {
     if (!entry.traits.runsQueue) this.server.executor.queue(client, entry);
     else if (!isWhole && state.isBusy) return false;
     else if (isWhole || client.isDirtyCas) {
-      runTransaction(
-        state,
-        entry,
-        (...queue) => this.#spanning.execInstead(state, ...queue),
-      );
+      runTransaction(state, entry, this.#spanning);
       this.#noteCopied(state);
     } else this.#spanning.exec(state, entry);
     return true;
@@ -380,7 +371,7 @@ export class Forwarding implements Hold {
       client.tracking === undefined &&
       !client.isReadOnly && client.waitsUntilMs === undefined &&
       hasOneKey(entry, core.x.frameCount());
-    const length = inlineFieldset(core, client, entry)
+    const length = inlineFieldset(core, client, entry.traits)
       ? frameByteCount(core)
       : 0;
     const bytes = length &&
@@ -425,7 +416,7 @@ export class Forwarding implements Hold {
       server.get(Scripting).load(core.argPtr(1), core.argLength(1), false);
     }
     const invalidate = trackerOf(server, client, entry);
-    const untilMs = deadlineOf(server, client);
+    const untilMs = state.deadlineMs;
     const maySpan = !traits.transfersKeys &&
       (firstKey !== lastKey || (flagBits & MOVABLE) !== 0);
     return {
@@ -437,12 +428,7 @@ export class Forwarding implements Hold {
       }),
       whenApart: !maySpan ? undefined : (request, reason) => {
         if (reason === UNKNOWN_SCRIPT) this.#sendScript(client, request);
-        return this.#spanning.commandInstead(
-          state,
-          entry,
-          request.bytes,
-          request.details!.untilMs,
-        );
+        return this.#spanning.instead(state, [entry], request);
       },
     };
   }
@@ -452,7 +438,7 @@ export class Forwarding implements Hold {
     if (reason === SCRIPT_LOCKED) {
       this.server.executor.postpone(client, entry, this.transactions.guard);
     } else if (client.origin !== undefined) client.origin.refuse(reason);
-    else this.#spanning.command(this.#stateOf(client), entry, false);
+    else this.#spanning.command(this.#stateOf(client), entry, undefined, false);
   }
 
   /** Leaves a forwarded EVALSHA whose script is unknown here to the client's node; false if not. */
@@ -494,17 +480,9 @@ export class Forwarding implements Hold {
       return executor.rejections.reject(state.client, entry, OUT_OF_MEMORY);
     }
     const subrequests = this.subrequestsOf(state.client, isRepeatable(entry));
-    state.waitFor(entry, {
-      reply: fanOut(
-        found,
-        command,
-        this.map,
-        subrequests,
-        random,
-        this.catalog,
-      ),
-      cancel: () => subrequests.close(),
-    });
+    const { catalog, map } = this;
+    const reply = fanOut(found, command, map, subrequests, random, catalog);
+    state.waitFor(entry, { reply, cancel: () => subrequests.close() });
   }
 
   // ------------------------------------------------------------------ clients

@@ -53,13 +53,6 @@ export class Identities {
   }
 }
 
-/** The ID of a client that must not be told of its own writes; undefined for others. */
-export function authorIdOf(
-  [, , , , , , id]: ClientIdentity,
-): number | undefined {
-  return id === undefined ? undefined : Number(id);
-}
-
 /** Users of other nodes that are remembered, by name and rights. */
 const USERS_MAX = 1000;
 
@@ -70,8 +63,8 @@ export class IdentityReader {
   constructor(readonly context: UserContext, readonly databases: number) {}
 
   /** Has a client be another. False if it cannot be that: there is no such database, for one. */
-  apply(client: Client, identity: ClientIdentity): boolean {
-    const [user, db, protocol, name, flags, rights] = identity;
+  apply(client: Client, identity: ClientIdentity, node: string): boolean {
+    const [user, db, protocol, name, flags, rights, id] = identity;
     const isPossible = rights !== undefined && /^\d+$/.test(db) &&
       Number(db) < this.databases;
     if (!isPossible) return false;
@@ -81,6 +74,8 @@ export class IdentityReader {
     client.protocol = protocol === "3" ? 3 : 2;
     client.name = name;
     client.isNoTouch = flags.includes(NO_TOUCH);
+    // Only a client that must not be told of its own writes has its ID named.
+    client.origin!.author = id ? { node, id: Number(id) } : undefined;
     return true;
   }
 

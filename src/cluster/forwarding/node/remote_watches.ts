@@ -4,7 +4,7 @@ import { concatenated, fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { frameOf } from "../../../base/resp/encoder.ts";
 import type { Client } from "../../../framework/client.ts";
 import type { CommandEntry } from "../../../framework/entries.ts";
-import type { Watched } from "../../transactions/node/client_transactions.ts";
+import type { Watched } from "../../transactions/node/batches.ts";
 import { OK } from "../../transactions/statements/resp.ts";
 import { type Details, ForwardedRequest, type Pipeline } from "../pipeline.ts";
 import type { ClientCommands } from "./client_commands.ts";

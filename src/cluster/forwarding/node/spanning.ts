@@ -1,30 +1,26 @@
 /** Hands a client's command or EXEC to a cross-shard transaction, and its reply to the client. */
 
+import { fromBytes } from "../../../base/byte_string.ts";
 import { pooledLatin1 } from "../../../base/latin1.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../base/limits.ts";
+import { bulkOf } from "../../../base/resp/replies.ts";
 import type { Client } from "../../../framework/client.ts";
-import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
 import { execAbort, OUT_OF_MEMORY } from "../../../framework/errors.ts";
-import type { Obstacle } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
 import { TOO_LARGE } from "../../transactions/errors.ts";
 import type { Queued } from "../../transactions/node/batches.ts";
-import type {
-  ClientTransactions,
-  Running,
-} from "../../transactions/node/client_transactions.ts";
-import { QueuedFieldsets } from "../../transactions/node/statement_fieldsets.ts";
-import { NO_TOUCH, type Statement } from "../../transactions/statement.ts";
-import {
-  errorReply,
-  readCommands,
-} from "../../transactions/statements/resp.ts";
-import {
-  type CopyBudget,
-  NO_ARGUMENT_ROOM,
-  SHORT_ARGUMENTS_BYTES,
-} from "../copy_budget.ts";
+import type { Running } from "../../transactions/node/client_transactions.ts";
+import type { Transactions } from "../../transactions/node/transactions.ts";
+import { sortRefusal } from "../../transactions/node/visible_keys.ts";
+import { type Statement, statementOf } from "../../transactions/statement.ts";
+import { mayBlock } from "../../transactions/statements/context.ts";
+import { errorReply } from "../../transactions/statements/resp.ts";
+import { NO_ARGUMENT_ROOM, SHORT_ARGUMENTS_BYTES } from "../copy_budget.ts";
+import { arrayOf, elements } from "../joined_replies.ts";
+import type { ForwardedRequest } from "../pipeline.ts";
 import type { ClientCommands } from "./client_commands.ts";
+import { QueuedFieldsets } from "./fieldsets.ts";
 import { frameArgumentBytes, frameTexts } from "./frame_request.ts";
 import { watchedBy } from "./remote_watches.ts";
 
@@ -38,79 +34,54 @@ export type AfterFlush = () => Promise<void> | undefined;
 export class Spanning {
   constructor(
     readonly server: Server,
-    readonly transactions: ClientTransactions,
-    readonly budget: CopyBudget,
+    readonly transactions: Transactions,
     readonly afterFlush: AfterFlush,
   ) {}
 
-  /** Where the command or EXEC in the current frame waits for memory, if it has to. */
-  queueFor(client: Client): Obstacle | undefined {
-    if (!this.budget.hasArguments) return undefined;
-    return this.budget.queueFor(
-      client.inMulti ? client.multiBytes : frameArgumentBytes(this.server.core),
-    );
-  }
-
-  /** Whether a command may follow the client's transactions that are under way. */
-  mayFollow({ client, running }: ClientCommands, entry: CommandEntry): boolean {
-    const kind = this.transactions.kindOf(client, entry);
-    return running?.member?.takes(kind) === true;
-  }
-
   /**
    * Runs the command in the current frame.
-   * @param isPipelined the client need not wait, if its next commands can share the batch
    * @param slots those of its keys, if they are known
+   * @param isPipelined the client need not wait, if its next commands can share the batch
    */
   command(
     state: ClientCommands,
     entry: CommandEntry,
-    isPipelined: boolean,
     slots?: readonly number[],
+    isPipelined = true,
   ): void {
-    const running = this.#start(state, entry, slots);
     const { hasPipelined, pipeline: { timing } } = state;
+    const running = this.#start(state, entry, slots);
     if (!hasPipelined) running.member?.gathering.arrive(timing);
-    if (isPipelined && (running.member !== undefined || hasPipelined)) {
-      state.addPipelined(entry, running);
-    } else state.waitFor(entry, running);
+    if (!hasPipelined && !(isPipelined && running.member)) {
+      state.waitFor(entry, running);
+    } else state.addPipelined(entry, running);
   }
 
   #start(
-    { client, running }: ClientCommands,
+    state: ClientCommands,
     entry: CommandEntry,
-    slots: readonly number[] | undefined,
+    slots?: readonly number[],
   ): Running {
-    const { core } = this.server;
+    const { server, server: { core }, transactions } = this;
+    const { client, deadlineMs: untilMs, running: before } = state;
     const bytes = frameArgumentBytes(core);
-    const problem = this.#problemWith(bytes, core.x.frameCount());
-    if (problem !== undefined) return failed(problem, running);
-    const statement = statementOf(
-      client,
-      entry,
-      frameTexts(core),
-      client.db,
-      slots,
-    );
-    const refusal = this.transactions.refusal(client, statement, entry);
-    if (refusal !== undefined) return failed(refusal, running);
-    const started = this.transactions.command(
-      client,
-      statement,
-      deadlineOf(this.server, client),
-      running?.member,
+    const tooMuch = this.#problemWith(bytes, core.x.frameCount());
+    const args = tooMuch ? [] : frameTexts(core);
+    const problem = tooMuch ?? sortRefusal(server, client, entry, args);
+    // The client must still be able to cancel the transaction that this follows.
+    if (problem !== undefined) return { ...before, ...failed(problem) };
+    const queue = [statementOf(client, entry, args, client.db, slots)];
+    const running = transactions.clients.start(
+      { client, queue, untilMs },
+      before?.member,
     );
     // Nobody must wait for a blocked client, which has only keys.
-    if ((entry.flagBits & FLAG_BITS.blocking) === 0) {
-      this.budget.holdArguments(bytes, started.reply);
+    if (!mayBlock(entry)) {
+      transactions.copyBudget.holdArguments(bytes, running.reply);
     }
-    return this.#withFlush(entry, statement.db, started);
-  }
-
-  /** A flush of database 0 also drops the cluster's search indexes. */
-  #withFlush({ traits }: CommandEntry, db: number, running: Running): Running {
-    const reachesFirst = db === 0 || traits.usesAllDatabases;
-    if (traits.removes !== "all keys" || !reachesFirst) return running;
+    // A flush of database 0 also drops the cluster's search indexes.
+    const reachesFirst = client.db === 0 || entry.traits.usesAllDatabases;
+    if (entry.traits.removes !== "all keys" || !reachesFirst) return running;
     const reply = running.reply.then(async (text) => {
       if (text.startsWith("+")) await this.afterFlush();
       return text;
@@ -121,88 +92,58 @@ export class Spanning {
   /** Runs the client's queued commands. */
   exec(state: ClientCommands, entry: CommandEntry): void {
     const { client } = state;
-    const end = (): void => this.server.executor.discardTransaction(client);
+    const { clients, copyBudget } = this.transactions;
+    const onEnd = (): void => this.server.executor.discardTransaction(client);
     const queue = this.#queueOf(client);
     if (typeof queue === "string") {
       state.waitFor(entry, failed(execAbort(queue)));
-      return end();
+      return onEnd();
     }
-    const running = this.transactions.exec(
-      client,
-      queue,
-      watchedBy(state),
-      end,
-    );
-    this.budget.holdArguments(client.multiBytes, running.reply);
+    const exec = { watched: watchedBy(state), onEnd };
+    const running = clients.start({ client, queue, exec });
+    copyBudget.holdArguments(client.multiBytes, running.reply);
     running.member?.gathering.arrive(state.pipeline.timing);
     state.waitFor(entry, running);
   }
 
-  /**
-   * Runs a forwarded command that one shard could not serve after all, and resolves to its reply.
-   * @param bytes the command as RESP
-   */
-  commandInstead(
-    state: ClientCommands,
-    entry: CommandEntry,
-    bytes: Uint8Array,
-    untilMs: number | undefined,
-  ): Promise<Uint8Array> {
-    const { client } = state;
-    return this.#instead(state, bytes, ([args]) => {
-      const statement = statementOf(client, entry, args, client.db);
-      return this.transactions.command(client, statement, untilMs);
-    });
-  }
-
-  /** The same for a transaction, from MULTI to EXEC, that watches no keys. */
-  execInstead(
+  /** Resolves to the reply of a forwarded command, or MULTI to EXEC, that one shard could not run after all. */
+  async instead(
     state: ClientCommands,
     entries: readonly CommandEntry[],
-    bytes: Uint8Array,
+    { bytes, details }: ForwardedRequest,
   ): Promise<Uint8Array> {
     const { client } = state;
-    return this.#instead(state, bytes, (commands) => {
-      let { db } = client;
-      const queue = entries.map((entry, at) => {
-        const statement = statementOf(client, entry, commands[at + 1], db);
-        db = this.#databaseAfter(entry, statement);
-        return statement;
-      });
-      return this.transactions.exec(client, queue, undefined, () => {});
-    });
-  }
-
-  async #instead(
-    state: ClientCommands,
-    bytes: Uint8Array,
-    start: (commands: string[][]) => Running,
-  ): Promise<Uint8Array> {
     const problem = this.#problemWith(bytes.length, 0);
-    const running = state.running = problem === undefined
-      ? start(readCommands(bytes))
-      : failed(problem);
-    try {
-      return pooledLatin1(await running.reply);
-    } finally {
-      state.running = undefined;
-    }
+    if (problem !== undefined) return pooledLatin1(errorReply(problem));
+    const commands = elements(arrayOf([bytes]));
+    const exec = commands.length > entries.length ? {} : undefined;
+    let { db } = client;
+    const queue = entries.map((entry, at) => {
+      const words = elements(commands[exec ? at + 1 : at]);
+      const args = words.map((word) => fromBytes(bulkOf(word)!));
+      const statement = statementOf(client, entry, args, db);
+      db = this.#databaseAfter(entry, statement);
+      return statement;
+    });
+    const unit = { client, queue, exec, untilMs: details!.untilMs };
+    const { reply } = state.running = this.transactions.clients.start(unit);
+    return pooledLatin1(await reply.finally(() => state.running = undefined));
   }
 
   /** Why so many bytes and arguments are not copied out of the core. */
   #problemWith(bytes: number, count: number): string | undefined {
+    const { bytesMax } = this.transactions.copyBudget;
     if (bytes > TRANSACTION_BYTES_MAX) return TOO_LARGE;
-    if (bytes > SHORT_ARGUMENTS_BYTES && bytes > this.budget.bytesMax) {
+    if (bytes > Math.max(SHORT_ARGUMENTS_BYTES, bytesMax)) {
       return NO_ARGUMENT_ROOM;
     }
-    return this.server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES)
-      ? undefined
-      : OUT_OF_MEMORY;
+    const fits = this.server.heapRoom.take(3 * bytes + count * ARGUMENT_BYTES);
+    return fits ? undefined : OUT_OF_MEMORY;
   }
 
   /** The client's queued commands; a string is the reason why there are none. */
   #queueOf(client: Client): Queued[] | string {
-    const { core, core: { x }, admission } = this.server;
+    const { server, server: { core, core: { x }, admission } } = this;
     const tooMuch = this.#problemWith(client.multiBytes, 0);
     if (tooMuch !== undefined) return tooMuch;
     if (x.framePush() === 0) return OUT_OF_MEMORY;
@@ -211,14 +152,13 @@ export class Spanning {
       const fieldsets = new QueuedFieldsets(client);
       let { db } = client;
       for (const { entry, frame } of client.queue) {
-        const problem = x.frameLoad(frame) === 0
-          ? OUT_OF_MEMORY
-          : this.#problemWith(0, x.frameCount());
+        if (x.frameLoad(frame) === 0) return OUT_OF_MEMORY;
+        const problem = this.#problemWith(0, x.frameCount());
         if (problem !== undefined) return problem;
         const statement = statementOf(client, entry, frameTexts(core), db);
         // Rules may have changed since it was queued.
         const refusal = admission.forExec(client, entry) ??
-          this.transactions.refusal(client, statement, entry);
+          sortRefusal(server, client, entry, statement.args);
         queue.push(refusal ?? fieldsets.next(statement, entry.traits));
         if (refusal === undefined) db = this.#databaseAfter(entry, statement);
       }
@@ -235,27 +175,6 @@ export class Spanning {
   }
 }
 
-/** When the wait of a client's command ends, on the monotonic clock, if it has waited before. */
-export function deadlineOf(
-  { clock }: Server,
-  { waitsUntilMs }: Client,
-): number | undefined {
-  if (waitsUntilMs === undefined) return undefined;
-  return clock.monotonicMs() + waitsUntilMs - clock.nowMs();
-}
-
-function statementOf(
-  { protocol, isNoTouch }: Client,
-  { fullName: name }: CommandEntry,
-  args: readonly string[],
-  db: number,
-  slots?: readonly number[],
-): Statement {
-  const flags = isNoTouch ? NO_TOUCH : 0;
-  return { name, args, db, protocol: protocol === 3 ? 3 : 2, flags, slots };
-}
-
-/** @param before the transaction that it follows, which the client must still be able to cancel */
-function failed(text: string, before?: Running<unknown>): Running {
-  return { ...before, reply: Promise.resolve(errorReply(text)) };
+function failed(text: string): Running {
+  return { reply: Promise.resolve(errorReply(text)) };
 }

@@ -16,16 +16,18 @@ import {
 } from "../../../framework/entries.ts";
 import type { Core } from "../../../core/mod.ts";
 import type { ClientCommands } from "./client_commands.ts";
-import { inlineFieldset } from "./forwarded_fieldsets.ts";
-import { FrameRequest } from "./frame_request.ts";
+import { inlineFieldset } from "./fieldsets.ts";
+import { frameArguments, frameBytes, FrameRequest } from "./frame_request.ts";
 import { nullArrayReply } from "../../transactions/statements/resp.ts";
-import { QueuedScripts } from "./queued_scripts.ts";
+import { Scripting } from "../../../scripting/node/scripting.ts";
+import type { Spanning } from "./spanning.ts";
 import { trackerOf } from "./remote_reads.ts";
 import { followsPatterns } from "./script_scope.ts";
 import type { Server } from "../../../server/server.ts";
 
 const MOVABLE_WRITE = FLAG_BITS.movablekeys | FLAG_BITS.write;
 
+const DIGEST_LENGTH = 40;
 const HASH_TAG = /^[^{]*\{[^}]+\}/;
 
 /** In the place of a command for which there is no memory: it makes EXEC fail. */
@@ -117,15 +119,12 @@ export function isExecElsewhere(
 /**
  * Sends what is queued to the node that runs it, unless a watched key has changed, and ends the
  * transaction here.
- * @param instead runs its commands if their keys turn out to be in several shards
+ * @param spanning runs its commands if their keys turn out to be in several shards
  */
 export function runTransaction(
   state: ClientCommands,
   entry: CommandEntry,
-  instead: (
-    entries: readonly CommandEntry[],
-    bytes: Uint8Array,
-  ) => Promise<Uint8Array>,
+  spanning: Spanning,
 ): void {
   const { client, client: { queue, queueDb: db }, pipeline, server } = state;
   const { slot, others, watched } = state.transaction!;
@@ -143,6 +142,7 @@ export function runTransaction(
   const commands = queuedCommands(server, client);
   const invalidate = trackerOf(server, client, entry);
   server.executor.discardTransaction(client);
+  const entries = queue.map(({ entry }) => entry);
   let start = "";
   const sink = state.sink(wantsReply, () => {
     if (db !== undefined && /^\*\d/.test(start)) client.db = db;
@@ -159,7 +159,7 @@ export function runTransaction(
         watch: watcher === undefined ? undefined : { unwatchedReply },
         // Watched keys that have moved count as changed.
         whenApart: watcher === undefined
-          ? ({ bytes }) => instead(queue.map(({ entry }) => entry), bytes)
+          ? (request) => spanning.instead(state, entries, request)
           : undefined,
         changesClient: db !== undefined,
         sink: (bytes, isComplete) => {
@@ -176,15 +176,48 @@ export function runTransaction(
 /** From MULTI to EXEC, as RESP. */
 function queuedCommands(server: Server, client: Client): Uint8Array[] {
   const { x } = server.core;
-  const scripts = new QueuedScripts(server, client);
+  const sentScripts = new Set<unknown>();
   const commands: Uint8Array[] = [frameOf(["MULTI"])];
   const hasFrame = x.framePush() !== 0;
   for (const { entry, frame } of client.queue) {
     const isThere = hasFrame && x.frameLoad(frame) !== 0 &&
-      inlineFieldset(server.core, client, entry);
-    commands.push(isThere ? scripts.encode(entry) ?? UNKNOWN : UNKNOWN);
+      inlineFieldset(server.core, client, entry.traits);
+    commands.push(
+      isThere &&
+          (withSource(server, client, entry, sentScripts) ??
+            frameBytes(server.core)) || UNKNOWN,
+    );
   }
   if (hasFrame) x.framePop();
   commands.push(frameOf(["EXEC"]));
   return commands;
+}
+
+/**
+ * On one server, EVAL makes a script known to every later EVALSHA, and client libraries rely on
+ * that inside MULTI, where they cannot recover from NOSCRIPT. So this node learns each script, and
+ * returns the EVALSHA in the current frame as an EVAL if no earlier command has `sent` the source.
+ */
+function withSource(
+  server: Server,
+  { db, user }: Client,
+  { fullName, traits }: CommandEntry,
+  sent: Set<unknown>,
+): Uint8Array | undefined {
+  const { access, core, table } = server;
+  if (traits.script === undefined) return undefined;
+  const scripting = server.get(Scripting);
+  const [ptr, length] = [core.argPtr(1), core.argLength(1)];
+  if (traits.script === "text") sent.add(scripting.load(ptr, length, false));
+  if (traits.script !== "digest" || length !== DIGEST_LENGTH) return undefined;
+  const script = scripting.find(ptr);
+  const name = fullName.replace("sha", "");
+  const entry = table.names.get(name);
+  // A client that cannot use EVAL loads its scripts with SCRIPT LOAD, into all shards.
+  const isNeeded = script !== undefined && !sent.has(script) &&
+    entry?.fullName === name && !access.findDenial(user, entry, 0, db);
+  const rest = isNeeded && frameArguments(core)?.slice(2);
+  if (!rest) return undefined;
+  sent.add(script);
+  return frameOf([name, script.source, ...rest]);
 }

@@ -292,7 +292,7 @@ export class SlotMover {
     if (moves === undefined) return;
     // The source offers the slots again.
     const isOffer = event.kind === "message" && event.message.kind === "offer";
-    if (isOffer && this.#node.transactions.isWholeLocked) return;
+    if (isOffer && this.#node.transactions.guard.locks.held.isWhole) return;
     const nowMs = this.#node.server.clock.monotonicMs();
     for (const action of moves.handle(event, nowMs)) this.#act(action);
   }

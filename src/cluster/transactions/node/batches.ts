@@ -1,6 +1,7 @@
 /** Gathers clients' cross-shard commands and EXECs into transactions that run many at once. */
 
 import type { Client } from "../../../framework/client.ts";
+import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import { NO_ROOM } from "../../forwarding/copy_budget.ts";
 import { BATCH_WEIGHT_MAX, Batcher } from "../batcher.ts";
 import { type Coordinator, Job } from "../coordinator.ts";
@@ -20,17 +21,25 @@ export type Queued = Statement | string;
 /** The replies of queued commands; undefined for one that is left to the client's node. */
 export type Replies = (string | undefined)[];
 
+/** The keys that a client watches. */
+export interface Watched {
+  readonly slots: Iterable<number>;
+  /** To be called once, while the slots are locked at the leaders that the map names. */
+  isUnchanged(map: ClusterMap): Promise<boolean>;
+}
+
 /** The statements of one client's command or EXEC. */
 export interface Unit {
   readonly client: Client;
   readonly queue: readonly Queued[];
+  /** `onEnd` is called before its commands without keys run, whatever the outcome. */
+  readonly exec?: { watched?: Watched | undefined; onEnd?(): void } | undefined;
+  /** When its wait for keys ends, on the monotonic clock, if it has waited before. */
+  readonly untilMs?: number | undefined;
 }
 
-/** Runs units in one transaction, and resolves to the replies of the first so many. */
-export type UnitRunner = (
-  job: Job,
-  units: readonly Unit[],
-) => Promise<(Replies | "stale")[]>;
+/** Runs units in one transaction, and resolves to the replies of those that are done. */
+type UnitRunner = (job: Job, units: Unit[]) => Promise<(Replies | undefined)[]>;
 
 interface PendingUnit extends Unit {
   readonly weight: number;
@@ -145,7 +154,7 @@ export class Batches {
     if (units.length === 0) return [];
     // A second try would end as the first.
     if (units.length === 1 && job.kind === "run") job.failsFast = false;
-    let results: (Replies | "stale")[];
+    let results: (Replies | undefined)[];
     try {
       results = await this.run(job, units);
     } catch (error) {
@@ -159,9 +168,8 @@ export class Batches {
     return members.filter((member) => {
       const end = at + member.units.length;
       for (; at < end; at++) {
-        const replies = results[at];
-        if (replies === undefined || replies === "stale") break;
-        member.shift().resolve(replies);
+        if (results[at] === undefined) break;
+        member.shift().resolve(results[at]!);
       }
       at = end;
       if (member.units.length === 0) return false;
@@ -178,7 +186,7 @@ export class Batches {
         const job = member.job = new Job();
         job.isLong = isLong;
         const [replies] = await this.run(job, [member.units[0]]);
-        member.shift().resolve(replies as Replies);
+        member.shift().resolve(replies!);
       } catch (error) {
         if (isFailure(error)) member.shift().reject(error);
         else member.fail(error);

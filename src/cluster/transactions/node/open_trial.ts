@@ -18,51 +18,43 @@ const WAIT_MS_MIN = 1;
 /** The longest that background work waits, unless clients wait longer. */
 const IDLE_MS = 50;
 
-/** Dependencies of an {@linkcode OpenTrial}. */
-export interface OpenTrialParts {
-  rollBack(): void;
-  /** Closes the fast lane for all slots, or opens it again. */
-  suspendLanes(isSuspended: boolean): void;
-}
+/** Closes the fast lane for all slots, or opens it again. */
+export type Lanes = { suspendLanes(isSuspended: boolean): void };
 
 /** Knows whose trial is open, and parks those who wait for its end. */
 export class OpenTrial {
   /** The redo log whose effects the data have. */
   redo: RedoLog | undefined = undefined;
-  readonly #server: Server;
-  readonly #parts: OpenTrialParts;
   readonly #clients = new WaitQueue("lock");
   #callbacks: (() => void)[] = [];
   #untilMs = 0;
   #isAwaited = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
-  constructor(server: Server, parts: OpenTrialParts) {
-    this.#server = server;
-    this.#parts = parts;
-  }
+  constructor(
+    readonly server: Server,
+    readonly lanes: Lanes,
+    readonly rollBack: () => void,
+  ) {}
 
   /** A round has ended, and its trial is to stay. */
   keep(redo: RedoLog): void {
-    if (this.redo === redo) {
-      if (this.#isAwaited) this.obstacle();
-      return;
-    }
+    if (this.redo === redo) return void (this.#isAwaited && this.obstacle());
     const waitMs = WAIT_FACTOR * redo.replayMs;
     this.redo = redo;
     this.#isAwaited = false;
     this.#untilMs = waitMs < WAIT_MS_MIN
       ? 0
-      : this.#server.clock.monotonicMs() + waitMs;
+      : this.server.clock.monotonicMs() + waitMs;
     this.#timer = setTimeout(this.close, Math.ceil(Math.max(waitMs, IDLE_MS)));
-    this.#server.state.isScriptBusy = true;
-    this.#parts.suspendLanes(true);
+    this.server.state.isScriptBusy = true;
+    this.lanes.suspendLanes(true);
   }
 
   /** Somebody needs the data: undefined if they can be used now. */
   obstacle(): WaitQueue | undefined {
     if (this.redo === undefined) return undefined;
-    const leftMs = this.#untilMs - this.#server.clock.monotonicMs();
+    const leftMs = this.#untilMs - this.server.clock.monotonicMs();
     if (leftMs <= 0) return void this.close();
     if (!this.#isAwaited) {
       this.#isAwaited = true;
@@ -86,9 +78,9 @@ export class OpenTrial {
     if (this.redo === undefined) return;
     this.redo = undefined;
     clearTimeout(this.#timer);
-    this.#server.state.isScriptBusy = false;
-    this.#parts.rollBack();
-    this.#parts.suspendLanes(false);
+    this.server.state.isScriptBusy = false;
+    this.rollBack();
+    this.lanes.suspendLanes(false);
     this.#clients.resumeAll();
     if (this.#callbacks.length > 0) queueMicrotask(this.#runDeferred);
   };

@@ -11,10 +11,7 @@ import {
   TRANSACTION_MS_MAX,
 } from "../../../base/limits.ts";
 import { TransientMap } from "../../../base/transient_map.ts";
-import type {
-  DiskDemand,
-  TransactionLedger,
-} from "../../../persistence/mod.ts";
+import type { TransactionLedger } from "../../../persistence/mod.ts";
 import {
   type CopyBudget,
   NO_ARGUMENT_ROOM,
@@ -23,13 +20,14 @@ import {
   SHORT_REPLY_BYTES,
 } from "../../forwarding/copy_budget.ts";
 import {
+  BLOCKED,
   HAS_WAITER,
   NOT_SERVING,
   Refusal,
   Retry,
   TOO_LARGE,
 } from "../errors.ts";
-import type { LockOwner, LockTable, LockWaiter } from "../lock_table.ts";
+import type { LockTable } from "../lock_table.ts";
 import {
   type ControlRequest,
   type Header,
@@ -41,71 +39,16 @@ import {
   type Result,
   type RunRequest,
 } from "../messages.ts";
-import { RedoLog } from "../redo_log.ts";
+import { Branch } from "./branch.ts";
 import { bytesOf } from "../statement.ts";
 import { type Session, whenRecorded } from "./session.ts";
 import type { SlotChecks } from "./slot_checks.ts";
 import type { SlotGuard } from "./slot_guard.ts";
-import {
-  type KeyRegistrar,
-  selectOf,
-  slotsOf,
-  type Trials,
-  type Workspace,
-} from "./trials.ts";
+import { selectOf, slotsOf, type Trials } from "./trials.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import { PipelineHold } from "./pipeline_holds.ts";
-
-/** A request that waits for its locks. */
-interface Waiting extends LockWaiter {
-  readonly number: number;
-}
-
-/** A transaction's part in this shard. */
-export class Branch implements LockOwner, Workspace {
-  readonly locks: LockSet[] = [];
-  readonly redo: RedoLog = new RedoLog();
-  nowMs = 0;
-  mayHaveWritten = false;
-  /** Present if the locks are those of pipelines. */
-  hold: PipelineHold | undefined = undefined;
-  anchor = -1;
-  waiting: Waiting | undefined = undefined;
-  /** `committed`: that is known, but could not be applied yet. */
-  state: "running" | "prepared" | "in doubt" | "committed" = "running";
-  /** It has asked for an exclusive lock. */
-  isWriter = false;
-  isWounded = false;
-  hasWarned = false;
-
-  /** @param session undefined if an earlier leader has prepared it */
-  constructor(
-    readonly header: Header,
-    readonly session: Session | undefined,
-    readonly untilMs: number,
-  ) {}
-
-  get id(): string {
-    return this.header.id;
-  }
-
-  get pins(): boolean {
-    return this.hold === undefined;
-  }
-
-  get hasWrites(): boolean {
-    return this.mayHaveWritten && !this.redo.isEmpty;
-  }
-
-  /** T2b. */
-  wound(): void {
-    if (this.isWounded) return;
-    this.isWounded = true;
-    this.session?.reply(0, replyOf("wounded", { text: this.id }));
-  }
-}
 
 /** The header of a transaction of which only the record is known. */
 const RECORDED: Omit<Header, "id"> = {
@@ -120,11 +63,6 @@ const RECORDED: Omit<Header, "id"> = {
 /** The redo log of a branch that has only published messages. */
 const NO_EFFECTS = selectOf(0);
 const LOCKS_LOST = "TRYAGAIN The cross-shard transaction has lost its locks";
-
-/** A vote with a record, and a decision, wait for the disk (T11). */
-function demandOf(status: Reply["status"]): DiskDemand | undefined {
-  return status === "prepared" || status === "committed" ? "synced" : undefined;
-}
 
 /** Dependencies of a {@linkcode Participant} besides the server. */
 export interface ParticipantParts {
@@ -195,12 +133,10 @@ export class Participant {
 
   /** A request finds no trial open but that of its own transaction. */
   #need(writes: boolean): void {
-    if (writes && this.server.get(Storage).defersWrites) {
-      throw new Retry(NOT_SERVING);
-    }
-    const isOpen = this.parts.trials.open.redo !== undefined;
-    if (isOpen ? this.#mayServe(writes) : this.isServing(writes)) return;
-    throw new Retry(NOT_SERVING);
+    const { open } = this.parts.trials;
+    const serves = open.redo ? this.#mayServe(writes) : this.isServing(writes);
+    const isDeferred = writes && this.server.get(Storage).defersWrites;
+    if (!serves || isDeferred) throw new Retry(NOT_SERVING);
   }
 
   receive(session: Session, { number, message }: Numbered<Request>): void {
@@ -230,11 +166,7 @@ export class Participant {
       if (!(error instanceof Retry || error instanceof Refusal)) throw error;
       const branch = this.branches.get(id);
       if (branch?.state === "running") this.#drop(branch);
-      const status = error instanceof Refusal
-        ? "failed"
-        : error.isConflict
-        ? "conflict"
-        : "retry";
+      const status = error instanceof Refusal ? "failed" : error.status;
       session.reply(number, replyOf(status, { text: error.message }));
     }
   }
@@ -263,44 +195,30 @@ export class Participant {
     const stale = shared.filter((slot) =>
       this.#locks.held.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
     );
-    const workspace = new Branch(header, session, 0);
-    workspace.nowMs = clock.nowMs();
-    const results = this.#run(
-      workspace,
-      request,
-      () => {},
-      READ_BATCH_BYTES_MAX,
-    );
-    if (stale.length === 0) workspace.redo.deliver("keymiss");
+    const branch = new Branch(header, session, 0);
+    branch.nowMs = clock.nowMs();
+    const results = this.#run(branch, request, READ_BATCH_BYTES_MAX);
+    if (stale.length === 0) branch.redo.deliver("keymiss");
     const reply = replyOf("read", {
       results,
-      mark: x.slotVersionsTick(),
       stale,
+      mark: x.slotVersionsTick(),
     });
     session.replyCommitted(number, reply);
   }
 
   /** Tries commands whose replies have to fit both a limit and the memory. */
-  #run(
-    workspace: Workspace,
-    { round, commands }: RunRequest,
-    register: KeyRegistrar,
-    limitBytes: number,
-  ): Result[] {
+  #run(branch: Branch, request: RunRequest, limitBytes: number): Result[] {
+    const { copyBudget, trials } = this.parts;
+    if (request.commands.length === 0) return [];
     const unsentBytes = this.parts.unsentBytes();
-    const roomBytes = this.parts.copyBudget.bytesMax - unsentBytes;
-    const bytesMax = Math.min(
-      limitBytes,
-      Math.max(SHORT_REPLY_BYTES, roomBytes),
+    const roomBytes = Math.max(
+      SHORT_REPLY_BYTES,
+      copyBudget.bytesMax - unsentBytes,
     );
+    const bytesMax = Math.min(limitBytes, roomBytes);
     try {
-      return this.parts.trials.run(
-        workspace,
-        round,
-        commands,
-        register,
-        bytesMax,
-      );
+      return trials.run(branch, request, bytesMax);
     } catch (error) {
       const lacksRoom = bytesMax < limitBytes && error instanceof Refusal &&
         error.message === TOO_LARGE;
@@ -360,10 +278,7 @@ export class Participant {
   }
 
   #begin(session: Session, request: RunRequest): void {
-    const { header, kind, locks } = request;
-    if (kind === "hold" && this.parts.guard.reservations.mayWake(locks)) {
-      throw new Refusal(HAS_WAITER);
-    }
+    const { header, kind } = request;
     const untilMs = this.server.clock.monotonicMs() + TRANSACTION_MS_MAX;
     const branch = new Branch(header, session, untilMs);
     branch.anchor = this.parts.checks.anchorFor(request);
@@ -377,27 +292,31 @@ export class Participant {
 
   /** Grants locks whoever waits for them, unless another transaction holds one. */
   #grant(branch: Branch, locks: LockSet): void {
-    if (this.#locks.blocks(locks, branch)) throw new Retry("", true);
+    if (this.#locks.blocks(locks, branch)) throw new Retry(BLOCKED, "conflict");
     this.#locks.grant(branch, locks);
   }
 
   /** T2c. */
-  #stopWaiting(branch: Branch | undefined): void {
-    const waiting = branch?.waiting;
+  #stopWaiting(branch: Branch): void {
+    const { id, session, waiting } = branch;
     if (waiting === undefined || !this.#locks.cancel(waiting)) return;
-    branch!.waiting = undefined;
-    this.#attempt(branch!.session!, waiting.number, branch!.id, () => {
-      this.#grant(branch!, waiting.locks);
+    branch.waiting = undefined;
+    this.#attempt(session!, waiting.number, id, () => {
+      this.#grant(branch, waiting.locks);
       waiting.proceed();
     });
   }
 
   #try(branch: Branch, number: number, request: RunRequest): void {
-    const { commands, decider, header: { step, waiter }, rollBackTo } = request;
+    const { decider, header, header: { step, waiter }, locks, rollBackTo } =
+      request;
     const session = branch.session!;
     // While writes are paused, keys do not expire, and effects would lack that.
     this.#need(branch.isWriter);
-    this.#yield(request.header, request.locks);
+    this.#yield(header, locks);
+    if (branch.hold && this.parts.guard.reservations.mayWake(locks)) {
+      throw new Refusal(HAS_WAITER);
+    }
     this.#needRoom(branch, request);
     if (request.isFirst) {
       if (step !== "") session.offerDeferred(waiter, step);
@@ -407,12 +326,7 @@ export class Participant {
       this.parts.trials.open.close();
       branch.redo.rollBackTo(rollBackTo);
     }
-    const results = commands.length === 0 ? [] : this.#run(
-      branch,
-      request,
-      (...key) => session.register(waiter, ...key),
-      TRANSACTION_BYTES_MAX,
-    );
+    const results = this.#run(branch, request, TRANSACTION_BYTES_MAX);
     const isVoting = branch.hasWrites && decider !== undefined;
     const tried = branch.hasWrites ? "written" : "read";
     const reply = replyOf(isVoting ? this.#vote(branch, decider) : tried, {
@@ -431,32 +345,43 @@ export class Participant {
     number: number,
     { kind, id, anchors }: ControlRequest,
   ): void {
-    const answer = (status: Reply["status"], demand = demandOf(status)): void =>
-      session.replyCommitted(number, replyOf(status), demand);
+    // A vote with a record, and a decision, wait for the disk (T11).
+    const answer = (status: Reply["status"], isRecorded: boolean): void =>
+      session.replyCommitted(
+        number,
+        replyOf(status),
+        isRecorded ? "synced" : undefined,
+      );
     const answerAfter = (served: Promise<unknown> | undefined): void =>
       void Promise.resolve(served).then((goesOn) =>
         session.reply(number, replyOf(goesOn ? "woke" : "released"))
       );
     const { reservations } = this.parts.guard;
+    const branch = this.branches.get(id);
     this.parts.trials.open.close();
     switch (kind) {
       case "yield":
-        return this.#stopWaiting(this.branches.get(id));
-      case "vote":
-        return answer(this.#vote(this.#running(session, id), anchors[0]));
+        return branch && this.#stopWaiting(branch);
+      case "vote": {
+        const status = this.#vote(this.#running(session, id), anchors[0]);
+        return answer(status, status === "prepared");
+      }
       case "decide":
         this.#decide(this.#running(session, id), anchors);
-        return session.replyCommitted(
-          number,
-          replyOf(this.#waking.has(id) ? "woke" : "committed"),
-          // The only shard that writes loses all of the transaction, or nothing.
-          anchors.length > 0 ? "synced" : undefined,
+        // The only shard that writes loses all of the transaction, or nothing.
+        return answer(
+          this.#waking.has(id) ? "woke" : "committed",
+          anchors.length > 0,
         );
       case "commit":
         if (!this.finish(id, "committed")) throw new Retry(NOT_SERVING);
         // No record means that it is applied only in the shard that had the record.
         this.#needAnchor(anchors);
-        return answer("committed", "synced later");
+        return session.replyCommitted(
+          number,
+          replyOf("committed"),
+          "synced later",
+        );
       case "applied":
         return answerAfter(this.#waking.get(id));
       case "follow":
@@ -465,11 +390,15 @@ export class Participant {
       case "advance":
         return answerAfter(reservations.advance(id));
       case "outcome":
-        return answer(this.#outcome(id, anchors));
+        // T7b.
+        this.#needAnchor(anchors);
+        if (this.#ledger.decided.has(id)) return answer("committed", true);
+        if (branch?.state === "running") this.#drop(branch);
+        return answer("aborted", false);
       case "abort":
         return void this.finish(id, "aborted");
       case "doubt":
-        return this.#doubt(this.branches.get(id));
+        return branch && this.#doubt(branch);
       case "forget":
         return this.forget(id);
       case "rest":
@@ -498,11 +427,8 @@ export class Participant {
     }
     if (decider === undefined) throw new Retry(LOCKS_LOST);
     const { id, anchor, locks } = branch;
-    const slots = locks.some(({ whole }) => whole) ? "all" : [
-      ...new Set(
-        locks.flatMap(({ shared, exclusive }) => exclusive.concat(shared)),
-      ),
-    ];
+    const named = locks.flatMap((set) => set.exclusive.concat(set.shared));
+    const slots = locks.some((set) => set.whole) ? "all" : [...new Set(named)];
     const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
     this.#ledger.prepare({ id, anchor, decider, slots, redo });
     effects.close();
@@ -512,14 +438,14 @@ export class Participant {
 
   /** T6. */
   #decide(branch: Branch, participants: readonly number[]): void {
-    const { id, anchor } = branch;
+    const { id, anchor, header } = branch;
     this.#need(true);
     this.parts.trials.commit(branch.redo.effects, true, () => {
       if (participants.length === 0) return;
       this.#ledger.decide({ id, anchor, participants });
     });
-    this.parts.guard.reservations.notePassed(branch.header);
-    this.#hideMove(branch);
+    this.parts.guard.reservations.notePassed(header);
+    this.parts.guard.reservations.hideMove(header, branch.locks);
     if (participants.length === 0) this.#drop(branch);
     else {
       // Until the decision is on disk, no part of it may leave with a migration (T11b).
@@ -529,24 +455,12 @@ export class Participant {
     this.#publish(branch);
   }
 
-  /** T7b. */
-  #outcome(id: string, anchors: readonly number[]): Reply["status"] {
-    this.#needAnchor(anchors);
-    if (this.#ledger.decided.has(id)) return "committed";
-    const branch = this.branches.get(id);
-    if (branch?.state === "running") this.#drop(branch);
-    return "aborted";
-  }
-
   /** Applies a transaction's outcome (T7a); false if that has to be repeated later. */
   finish(id: string, outcome: "committed" | "aborted"): boolean {
     const { effects } = this.server;
     const branch = this.branches.get(id);
-    if (branch === undefined) return true;
-    if (branch.state === "running") {
-      this.#drop(branch);
-      return true;
-    }
+    if (branch?.state === "running") this.#drop(branch);
+    if (branch === undefined || branch.state === "running") return true;
     branch.state = outcome === "committed" ? outcome : "in doubt";
     this.parts.onChange();
     if (!this.isServing(true)) return false;
@@ -578,7 +492,7 @@ export class Participant {
       branch.hasWarned = true;
       return false;
     }
-    this.#hideMove(branch);
+    this.parts.guard.reservations.hideMove(branch.header, branch.locks);
     this.#drop(branch);
     this.#publish(branch);
     return true;
@@ -586,26 +500,15 @@ export class Participant {
 
   /** A transaction has been applied: subscribers, watchers and blocked clients hear of it. */
   #publish(branch: Branch): void {
+    const { parts: { guard, trials }, server } = this;
     branch.redo.deliver();
-    const { author } = branch.header;
-    if (author) this.parts.trials.reportChangesAs(author);
-    const served = this.parts.guard.reservations.publish(
-      branch.header,
-      () => this.server.settleChanges(undefined),
-    );
-    this.server.tracking.broadcast();
+    if (branch.header.author) trials.reportChangesAs(branch.header.author);
+    const publish = (): void => server.settleChanges(undefined);
+    const served = guard.reservations.publish(branch.header, publish);
+    server.tracking.broadcast();
     if (served === undefined) return;
     this.#waking.set(branch.id, served);
     served.then(() => this.#waking.delete(branch.id));
-  }
-
-  /** A woken client has committed, and other clients of the same step may have yet to. */
-  #hideMove({ header: { isUrgent, waiter }, locks }: Branch): void {
-    if (waiter === "" || !isUrgent) return;
-    this.parts.guard.reservations.hide(
-      waiter,
-      locks.flatMap((set) => set.exclusive),
-    );
   }
 
   #drop(branch: Branch): void {
@@ -617,8 +520,8 @@ export class Participant {
     if (waiting !== undefined) {
       this.#locks.cancel(waiting);
       const isOverdue = this.server.clock.monotonicMs() > branch.untilMs;
-      const status = isOverdue ? "conflict" : "retry";
-      session!.reply(waiting.number, replyOf(status, { text: LOCKS_LOST }));
+      const text = isOverdue ? BLOCKED : LOCKS_LOST;
+      session!.reply(waiting.number, replyOf("retry", { text }));
     }
     this.#release(branch);
   }
@@ -630,9 +533,9 @@ export class Participant {
   }
 
   /** Nothing more is to be expected of a transaction's coordinator. */
-  #doubt(branch: Branch | undefined): void {
-    if (branch?.state === "running") this.#drop(branch);
-    else if (branch?.state === "prepared") branch.state = "in doubt";
+  #doubt(branch: Branch): void {
+    if (branch.state === "running") this.#drop(branch);
+    else if (branch.state === "prepared") branch.state = "in doubt";
   }
 
   /** Drops the locks of a lost or silent coordinator, except those that are prepared (T1, T7d). */

@@ -6,59 +6,49 @@
 import type { Client } from "../../../framework/client.ts";
 import type { LockOwner } from "../lock_table.ts";
 
-/** A proxy client's share of the pipelines. */
-export interface HeldShare {
-  readonly client: Client;
-  /** Bytes of its commands that have not reached the client. */
-  missingBytes: number;
-}
-
-function isDone({ client, missingBytes }: HeldShare): boolean {
-  const { port } = client;
-  return client.isClosed || missingBytes <= 0 && client.wait === undefined &&
-      port.queryBytes() + port.argumentBytes() === 0;
-}
-
-/** The shares that run under the locks of one `hold`. */
+/** The shares that run under the locks of one `hold`. Their clients have it as `origin.locks`. */
 export class PipelineHold {
-  #running: HeldShare[] = [];
+  /** By proxy client: the bytes of its share that have not reached it. */
+  readonly #missingBytes = new Map<Client, number>();
   #enteredCount = 0;
   #expectedCount = Infinity;
 
   constructor(readonly owner: LockOwner, readonly release: () => void) {}
 
-  /**
-   * The rest of a share that was cut takes its place.
-   * @param count how many shares there are in all
-   */
-  enter(share: HeldShare, count: number): void {
+  /** Lets a client's next bytes pass the locks, as one of `count` shares. The rest of a cut one is another. */
+  enter(client: Client, byteCount: number, count: number): void {
     this.#expectedCount = count;
     this.#enteredCount++;
-    this.#running = this.#running.filter((one) => one.client !== share.client);
-    this.#running.push(share);
-    share.client.origin!.locks = this.owner;
+    this.#missingBytes.set(client, 0);
+    client.origin!.locks = this;
+    this.expect(client, byteCount);
   }
 
-  /** To be called between turns, when a share may have been executed. */
-  check(): void {
-    const running: HeldShare[] = [];
-    for (const share of this.#running) {
-      if (isDone(share)) this.#leave(share);
-      else running.push(share);
-    }
-    this.#running = running;
-    if (running.length > 0 || this.#enteredCount < this.#expectedCount) return;
-    this.#expectedCount = Infinity;
-    this.release();
+  /** So many more bytes are to reach a client, or fewer. To be called between turns. */
+  expect(client: Client, byteCount: number): void {
+    this.#missingBytes.set(client, this.#missingBytes.get(client)! + byteCount);
+    this.check();
   }
+
+  readonly check = (): void => {
+    for (const [client, missingBytes] of this.#missingBytes) {
+      const { isClosed, port, wait } = client;
+      const isDone = isClosed || missingBytes <= 0 && wait === undefined &&
+          port.queryBytes() + port.argumentBytes() === 0;
+      if (isDone) this.#leave(client);
+    }
+    const isOver = this.#enteredCount >= this.#expectedCount;
+    if (isOver && this.#missingBytes.size === 0) this.release();
+  };
 
   /** The locks are gone, and what is left runs like any other command. */
   end(): void {
     this.#expectedCount = Infinity;
-    for (const share of this.#running.splice(0)) this.#leave(share);
+    for (const client of this.#missingBytes.keys()) this.#leave(client);
   }
 
-  #leave({ client: { origin } }: HeldShare): void {
-    if (origin!.locks === this.owner) origin!.locks = undefined;
+  #leave(client: Client): void {
+    this.#missingBytes.delete(client);
+    if (client.origin!.locks === this) client.origin!.locks = undefined;
   }
 }

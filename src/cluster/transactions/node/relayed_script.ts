@@ -28,13 +28,16 @@ import {
 } from "../../../scripting/node/script_run.ts";
 import { Fieldsets } from "../../../types/hash/fieldsets.ts";
 import { frameTexts } from "../../forwarding/node/frame_request.ts";
-import { withFieldset } from "./statement_fieldsets.ts";
+import { inlineFieldset } from "../../forwarding/node/fieldsets.ts";
+import type { Context } from "../statements/context.ts";
+import { execute } from "../statements/execute.ts";
+import { sortRefusal, visibleReply } from "./visible_keys.ts";
 import { Refusal, TOO_LARGE, TOO_SLOW } from "../errors.ts";
 import {
   ALLOWS_OOM,
-  NO_TOUCH,
   SCRIPTED,
   type Statement,
+  statementOf,
 } from "../statement.ts";
 import { errorReply, isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
@@ -44,27 +47,8 @@ import type { ScriptRights } from "../../../server/execution/admission_rule.ts";
 import { Scripting } from "../../../scripting/node/scripting.ts";
 import { SCRIPTING_OPTIONS } from "../../../scripting/options.ts";
 
-/** The transaction that a script is part of. */
-export interface ScriptScope {
-  readonly caller: Client;
-  /** The end of the transaction's time, on the monotonic clock. */
-  readonly untilMs: number;
-  /** Messages that are delivered if the transaction commits. */
-  readonly messages: (() => void)[];
-  /** Whether the shards run a command; the coordinator runs the others. */
-  isRelayed(statement: Statement): boolean;
-  /** Why the command in the frame, which the shards would run, is not allowed. */
-  refusal(statement: Statement, entry: CommandEntry): string | undefined;
-  run(statements: readonly Statement[]): Promise<readonly string[]>;
-  /** Throws if the transaction has been cancelled. */
-  check(): void;
-}
-
-/** A script's reply. If it failed, the caller decides about its writes. */
-export interface ScriptResult {
-  readonly reply: string;
-  readonly hasFailed: boolean;
-}
+/** A script's reply, and whether that is its failure. */
+type ScriptResult = { readonly reply: string; readonly hasFailed: boolean };
 
 /** A call that has not been sent. */
 interface PendingCall {
@@ -83,9 +67,6 @@ const SELECTIVE_REPLICATION =
 /** Runs one script, and relays its calls to the shards that have their keys. */
 export class RelayedScript implements ScriptHost {
   readonly core: Core;
-  readonly #server: Server;
-  readonly #detached: DetachedExecutor;
-  readonly #scope: ScriptScope;
   readonly #client: Client;
   #rights!: ScriptRights & { db: number; hasWritten: boolean };
   #pending: PendingCall[] = [];
@@ -101,17 +82,18 @@ export class RelayedScript implements ScriptHost {
   /** Its writes may run in a shard that is over `maxmemory`. */
   #allowsOom = false;
   #sliceEndMs = 0;
+  #untilMs = 0;
+  /** The keys that are tracked for its caller. */
+  #tracked = new Set<string>();
 
   constructor(
-    server: Server,
-    detached: DetachedExecutor,
-    scope: ScriptScope,
+    readonly server: Server,
+    readonly detached: DetachedExecutor,
+    readonly context: Context,
+    readonly caller: Client,
   ) {
     this.core = server.core;
-    this.#server = server;
-    this.#detached = detached;
-    this.#scope = scope;
-    const { user, address, name, isNoTouch } = scope.caller;
+    const { user, address, name, isNoTouch } = caller;
     const port = silentPort(server.core);
     this.#client = Object.assign(new Client(0, address, "", false, 0, port), {
       user,
@@ -124,8 +106,28 @@ export class RelayedScript implements ScriptHost {
     this.#client.attach(new Fieldsets());
   }
 
-  /** Runs EVAL, FCALL or a related command. Throws what the transaction throws. */
-  async run(statement: Statement): Promise<ScriptResult> {
+  /**
+   * Resolves to the reply of EVAL, FCALL or a related command. Throws what the transaction throws.
+   * @param untilMs the end of the transaction's time, on the monotonic clock
+   */
+  async run(statement: Statement, untilMs: number): Promise<string> {
+    const { facts, messages, transaction } = this.context;
+    const [savepoint, published] = [transaction.savepoint(), messages.length];
+    this.#untilMs = untilMs;
+    if (this.caller.tracking) this.#tracked = new Set(facts.namesOf(statement));
+    const { reply, hasFailed } = await this.#interpret(statement);
+    if (hasFailed && this.#rollsBack) {
+      transaction.rollBackTo(savepoint);
+      messages.length = published;
+    }
+    return reply;
+  }
+
+  get #rollsBack(): boolean {
+    return this.server.config.of(SCRIPTING_OPTIONS).values.luaTransactional;
+  }
+
+  async #interpret(statement: Statement): Promise<ScriptResult> {
     while (this.#isBusy) await this.#yield();
     const found = this.#find(statement);
     if (typeof found === "string") return { reply: found, hasFailed: false };
@@ -142,7 +144,7 @@ export class RelayedScript implements ScriptHost {
         if (proceed() === "suspended") proceed = machine.park();
         else result = this.#resultOf(found, statement.protocol);
       });
-      if (this.#server.clock.monotonicMs() > this.#scope.untilMs) {
+      if (this.server.clock.monotonicMs() > this.#untilMs) {
         throw new Refusal(TOO_SLOW);
       }
       if (this.#isAwaiting || result !== undefined) {
@@ -151,7 +153,7 @@ export class RelayedScript implements ScriptHost {
         if (result !== undefined) return result;
       }
       // This node's own shard answers in microtasks, which let no other client in.
-      if (this.#server.clock.monotonicMs() > this.#sliceEndMs) {
+      if (this.server.clock.monotonicMs() > this.#sliceEndMs) {
         await this.#yield();
       }
       while (this.#isBusy) await this.#yield();
@@ -160,50 +162,48 @@ export class RelayedScript implements ScriptHost {
 
   /** Whether a script of this node's own is suspended. */
   get #isBusy(): boolean {
-    return this.#server.get(Scripting).running !== undefined;
+    return this.server.get(Scripting).running !== undefined;
   }
 
   async #yield(): Promise<void> {
-    await new Promise<void>((resolve) =>
-      this.#server.afterWaitingEvents(resolve)
-    );
-    this.#scope.check();
+    await new Promise<void>(this.server.afterWaitingEvents);
+    this.context.transaction.check();
     this.#beginSlice();
   }
 
   #beginSlice(): void {
-    this.#sliceEndMs = this.#server.clock.monotonicMs() + SLICE_MS;
+    this.#sliceEndMs = this.server.clock.monotonicMs() + SLICE_MS;
   }
 
   /** Has the command's own handler check its arguments; its error reply if it finds no script. */
   #find({ name, args, db, protocol }: Statement): FoundScript | string {
-    const detached = this.#detached;
+    const detached = this.detached;
     const client = Object.assign(this.#client, { db, protocol });
     return detached.inFrame(() => {
       let reply = "";
       detached.load(args);
-      return this.#server.get(Scripting).intercept(() => {
+      return this.server.get(Scripting).intercept(() => {
         reply = detached.run(client, detached.entryOf(name)!, Infinity)!;
       }) ?? reply;
     });
   }
 
   readonly #hold = (deliver: () => void): void => {
-    this.#scope.messages.push(deliver);
+    this.context.messages.push(deliver);
   };
 
   /** Runs Lua until it ends or is suspended. */
   #slice({ writer, heapUse }: FoundScript, run: () => void): void {
-    const { core: { x }, pubsub, turns } = this.#server;
+    const { core: { x }, pubsub, turns } = this.server;
     turns.tick();
     pubsub.hold = this.#hold;
     try {
-      this.#detached.inFrame(() =>
-        this.#detached.capture(this.#client.protocol, () => {
+      this.detached.inFrame(() =>
+        this.detached.capture(this.#client.protocol, () => {
           // No kernel may run a command here.
           x.laneMode(this.#client.db, 0);
           writer.begin(x.frameRoom(0));
-          this.#server.get(Scripting).metered(heapUse, run);
+          this.server.get(Scripting).metered(heapUse, run);
           writer.end();
         }, 0)
       );
@@ -213,9 +213,9 @@ export class RelayedScript implements ScriptHost {
   }
 
   #resultOf({ machine, script }: FoundScript, protocol: number): ScriptResult {
-    const { core, executor: { call } } = this.#server;
+    const { core, executor: { call } } = this.server;
     const { isError: hasFailed, result } = machine;
-    const reply = this.#detached.capture(protocol, () => {
+    const reply = this.detached.capture(protocol, () => {
       if (hasFailed) replyScriptError(call.reply, script, result, false);
       else {
         const writer = new ReplyWriter(core, call.reply);
@@ -234,7 +234,11 @@ export class RelayedScript implements ScriptHost {
     this.#pendingBytes = 0;
     this.#isAwaiting = false;
     if (calls.length === 0) return undefined;
-    const replies = await this.#scope.run(calls.map((call) => call.statement));
+    const statements = calls.map(({ statement }) => statement);
+    this.#track(statements);
+    const replies = (await execute(this.context, statements)).map((one, at) =>
+      visibleReply(this.caller.user, statements[at], one.reply)
+    );
     if (isAwaiting) this.#answer = replies.at(-1);
     const at = calls.findIndex(({ place }, at) =>
       place && isError(replies[at])
@@ -244,29 +248,42 @@ export class RelayedScript implements ScriptHost {
     return errorReply(`${text} script: ${name}, on ${calls[at].place}.`);
   }
 
+  /** Tracks what calls read for the caller, besides the declared keys. */
+  #track(calls: readonly Statement[]): void {
+    const { caller, context: { facts }, server: { tracking } } = this;
+    if (caller.tracking === undefined) return;
+    const keys = calls.flatMap((one) =>
+      facts.mayWrite(one) ? [] : facts.namesOf(one)
+    )
+      .filter((key) => this.#tracked.size < this.#tracked.add(key).size);
+    if (keys.length === 0) return;
+    caller.forwarded!.afterReply(tracking.undeclaredTracker(caller, keys));
+  }
+
   // ---------------------------------------------------------------- ScriptHost
 
   relay(count: number, site: CallSite): Relay {
     if (this.#answer !== undefined) return "here";
-    const { core, core: { x }, admission } = this.#server;
+    const { core, core: { x }, admission } = this.server;
     x.frameSetCount(count);
     const entry = this.#entryOf(x.nameFind());
     const rights = this.#rights;
     rights.db = this.#client.db;
     this.#refusal = entry === undefined
       ? "ERR Unknown Redis command called from script"
-      : admission.forScript(this.#scope.caller, entry, rights);
+      : admission.forScript(this.caller, entry, rights);
     if (this.#refusal !== undefined) return "here";
-    const statement = withFieldset(
-      this.#statementOf(entry!, frameTexts(core)),
-      entry!.traits,
-      this.#client.attached(Fieldsets),
-    );
-    if (!this.#scope.isRelayed(statement)) return "here";
+    if (!inlineFieldset(core, this.#client, entry!.traits)) {
+      throw new OutOfMemory();
+    }
+    const own = statementOf(this.#client, entry!, frameTexts(core), rights.db);
+    const flags = own.flags | SCRIPTED | (this.#allowsOom ? ALLOWS_OOM : 0);
+    const statement = { ...own, flags };
+    if (!this.context.facts.isRelayed(statement)) return "here";
     const isWrite = (entry!.flagBits & FLAG_BITS.write) !== 0;
     this.#refusal = isWrite && this.#isSelective
       ? SELECTIVE_REPLICATION
-      : this.#scope.refusal(statement, entry!);
+      : sortRefusal(this.server, this.caller, entry!, own.args);
     if (this.#refusal !== undefined) return "here";
     const relay = this.#queue(statement, site);
     if (isWrite && relay !== "here") this.#noteWrite(entry!);
@@ -284,24 +301,10 @@ export class RelayedScript implements ScriptHost {
       (flagBits & FLAG_BITS.denyoom) === 0;
   }
 
-  #statementOf({ fullName }: CommandEntry, args: readonly string[]): Statement {
-    const { db, protocol, isNoTouch } = this.#client;
-    const flags = SCRIPTED | (this.#allowsOom ? ALLOWS_OOM : 0) |
-      (isNoTouch ? NO_TOUCH : 0);
-    return {
-      name: fullName,
-      args,
-      db,
-      protocol: protocol === 3 ? 3 : 2,
-      flags,
-    };
-  }
-
   #queue(statement: Statement, site: CallSite): Relay {
     // Without a rollback, the calls after one that fails must not have run.
     const mayPass = site.isResultIgnored &&
-      (!site.isRaising ||
-        this.#server.config.of(SCRIPTING_OPTIONS).values.luaTransactional);
+      (!site.isRaising || this.#rollsBack);
     const isFull = this.#pending.length >= PENDING_CALLS_MAX ||
       this.#pendingBytes >= PENDING_BYTES_MAX;
     const passes = mayPass && !(isFull && site.canWait);
@@ -318,15 +321,15 @@ export class RelayedScript implements ScriptHost {
   }
 
   #entryOf(found: number): CommandEntry | undefined {
-    const id = found < 0 ? this.#server.renamed.forScript() : found;
-    const entry = this.#server.table.entries[id] as CommandEntry | undefined;
+    const id = found < 0 ? this.server.renamed.forScript() : found;
+    const entry = this.server.table.entries[id] as CommandEntry | undefined;
     const isIncomplete = entry?.subcommands.length &&
       this.core.x.frameCount() > 1;
     return isIncomplete ? undefined : entry;
   }
 
   command(id: number): string | undefined {
-    const { core, executor } = this.#server;
+    const { core, executor } = this.server;
     const answer = this.#answer;
     this.#answer = undefined;
     if (answer !== undefined) {
@@ -350,7 +353,7 @@ export class RelayedScript implements ScriptHost {
     const entry = this.#entryOf(this.core.x.nameFind());
     const { user, db } = this.#client;
     return entry &&
-      this.#server.access.findDenial(user, entry, 0, db) === undefined;
+      this.server.access.findDenial(user, entry, 0, db) === undefined;
   }
 
   setProtocol(version: 2 | 3): void {
@@ -363,10 +366,10 @@ export class RelayedScript implements ScriptHost {
   }
 
   interrupt(isYieldable: boolean): InterruptAction {
-    const nowMs = this.#server.clock.monotonicMs();
-    if (nowMs > this.#scope.untilMs) return { error: TOO_SLOW };
+    const nowMs = this.server.clock.monotonicMs();
+    if (nowMs > this.#untilMs) return { error: TOO_SLOW };
     if (nowMs <= this.#sliceEndMs) return "continue";
-    if (this.#server.get(Scripting).isOverBudget) {
+    if (this.server.get(Scripting).isOverBudget) {
       return { error: KILLED.memory.error };
     }
     return isYieldable ? "yield" : "continue";

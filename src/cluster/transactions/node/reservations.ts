@@ -13,14 +13,12 @@
  * which rules out cycles. Every turn has a deadline.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import { TRANSACTION_MS_MAX } from "../../../base/limits.ts";
 import { within } from "../../../base/sleep.ts";
 import type { Client } from "../../../framework/client.ts";
-import type {
-  BlockedKeys,
-  KeyReservations,
-} from "../../../server/changes/blocking.ts";
+import type { KeyReservations } from "../../../server/changes/blocking.ts";
+import type { Server } from "../../../server/server.ts";
+import type { LockTable } from "../lock_table.ts";
 import type { Header, LockSet } from "../messages.ts";
 import { RESERVATION_MS } from "../waiters.ts";
 import { type Step, Steps } from "./steps.ts";
@@ -52,22 +50,9 @@ interface Turn {
   onOverdue?: (slots: ReadonlySet<number>) => void;
 }
 
-/** Dependencies of {@linkcode Reservations}. */
-export interface ReservationsParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly blocking: Pick<BlockedKeys, "endPause">;
-  slotOf(key: string): number;
-  whenSettled(callback: () => void): void;
-  /** Whether any transaction holds a lock. */
-  hasLocks(): boolean;
-  /** `has` may have changed for the slot. While `isAny`, `sweep` has to be called. */
-  onChange(slot: number): void;
-}
-
 /** The reserved and hidden slots of a shard, and the slots that blocked clients may reserve. */
 export class Reservations implements KeyReservations {
   readonly steps: Steps;
-  readonly #parts: ReservationsParts;
   readonly #slots = new Map<number, Reservation>();
   /** By waiter. */
   readonly #turns = new Map<string, Turn>();
@@ -76,11 +61,13 @@ export class Reservations implements KeyReservations {
   readonly #awaited = new Map<number, number>();
   #lastStep = 0;
 
-  constructor(parts: ReservationsParts) {
-    this.#parts = parts;
-    this.steps = new Steps({
-      clock: parts.clock,
-      slotOf: parts.slotOf,
+  /** @param onChange `has` may have changed for the slot; while `isAny`, `sweep` has to be called */
+  constructor(
+    readonly server: Server,
+    readonly locks: LockTable,
+    readonly onChange: (slot: number) => void,
+  ) {
+    this.steps = new Steps(server, {
       countHidden: (slot, by) => this.#countHidden(slot, by),
       resume: () => new Promise((resolve) => this.#resume(resolve)),
       whenReleased: (slot) => this.#slots.get(slot)?.ended.promise,
@@ -128,8 +115,8 @@ export class Reservations implements KeyReservations {
     }
     const inTheWay = slots.filter(isWanted);
     if (own === STARVED && inTheWay.length > 0) {
-      this.hide(STARVED, inTheWay);
-      this.#turnOf(STARVED).untilMs = this.#parts.clock.monotonicMs() +
+      this.#hide(STARVED, inTheWay);
+      this.#turnOf(STARVED).untilMs = this.server.clock.monotonicMs() +
         STARVED_MS;
     }
     return inTheWay.length > 0;
@@ -140,8 +127,14 @@ export class Reservations implements KeyReservations {
     if (waiter === "" && isUrgent) this.end(STARVED);
   }
 
-  /** Hides the slots that a woken client writes, except in the shard that has woken it. */
-  hide(waiter: string, slots: readonly number[]): void {
+  /** A woken client has committed, and other clients of the same step may have yet to. */
+  hideMove({ isUrgent, waiter }: Header, locks: readonly LockSet[]): void {
+    if (waiter === "" || !isUrgent) return;
+    this.#hide(waiter, locks.flatMap(({ exclusive }) => exclusive));
+  }
+
+  /** Hides slots, except in the shard that has woken the waiter. */
+  #hide(waiter: string, slots: readonly number[]): void {
     const { hidden, reserved } = this.#turnOf(waiter);
     if (reserved.size > 0) return;
     for (const slot of slots) {
@@ -153,7 +146,7 @@ export class Reservations implements KeyReservations {
 
   #countHidden(slot: number, by: 1 | -1): void {
     add(this.#hidden, slot, by);
-    this.#parts.onChange(slot);
+    this.onChange(slot);
   }
 
   /**
@@ -210,7 +203,7 @@ export class Reservations implements KeyReservations {
   #turnOf(waiter: string): Turn {
     return this.#turns.getOrInsertComputed(waiter, () => ({
       waiter,
-      untilMs: this.#parts.clock.monotonicMs() + RESERVATION_MS,
+      untilMs: this.server.clock.monotonicMs() + RESERVATION_MS,
       reserved: new Set(),
       hidden: new Set(),
       steps: new Set(),
@@ -229,7 +222,7 @@ export class Reservations implements KeyReservations {
     writer: Client | undefined,
     onOverdue?: Turn["onOverdue"],
   ): boolean {
-    const slot = this.#parts.slotOf(key);
+    const slot = this.server.core.slotOf(key);
     const reservation = this.#slots.getOrInsertComputed(slot, () => ({
       turns: new Set(),
       consumer: undefined,
@@ -254,13 +247,14 @@ export class Reservations implements KeyReservations {
 
   isTaken(key: string, woken: string): boolean {
     if (!this.isAny) return false;
-    const { consumer } = this.#slots.get(this.#parts.slotOf(key)) ?? {};
+    const { consumer } = this.#slots.get(this.server.core.slotOf(key)) ?? {};
     return consumer !== undefined && consumer.waiter !== LOCAL ||
       this.steps.isForeign(key, woken);
   }
 
   keep(key: string, heldMs: number, writer: Client | undefined): boolean {
-    return (this.isAny || this.#parts.hasLocks()) && heldMs < RESERVATION_MS &&
+    return (this.isAny || !this.locks.held.isEmpty) &&
+      heldMs < RESERVATION_MS &&
       this.take(key, LOCAL, true, writer);
   }
 
@@ -289,27 +283,26 @@ export class Reservations implements KeyReservations {
         this.#slots.get(slot) === reservation;
       if (!isOver) return;
       this.#slots.delete(slot);
-      this.#parts.onChange(slot);
+      this.onChange(slot);
       reservation.ended.resolve();
     });
   }
 
   /** Calls back behind the blocked clients that `endPause` schedules. */
   #resume(callback: () => void): void {
-    this.#parts.blocking.endPause();
-    queueMicrotask(() => this.#parts.whenSettled(callback));
+    this.server.blocking.endPause();
+    queueMicrotask(() => this.server.whenSettled(callback));
   }
 
   /** Lets this node's own woken clients try again. Those that are still held up `keep` their keys. */
   serveHeldClients(): void {
-    this.#parts.blocking.endPause();
+    this.server.blocking.endPause();
     this.end(LOCAL);
   }
 
   sweep(nowMs: number): void {
-    for (
-      const { waiter, untilMs, reserved, onOverdue } of this.#turns.values()
-    ) {
+    for (const turn of this.#turns.values()) {
+      const { waiter, untilMs, reserved, onOverdue } = turn;
       if (nowMs <= untilMs && waiter !== LOCAL) continue;
       onOverdue?.(new Set(reserved));
       this.end(waiter);

@@ -11,12 +11,6 @@ import { optionsOf } from "../../options.ts";
 import type { DiskDemand } from "../../../persistence/mod.ts";
 import { type Port, SHORT_BYTES_MAX } from "../wire.ts";
 
-/** The parts of the server that a session uses. */
-type SessionHost = Pick<
-  Server,
-  "blocking" | "config" | "core" | "get" | "replyGate"
->;
-
 /** One key of a client that is blocked on another node. */
 interface WatchedKey extends KeyWatcher {
   readonly key: string;
@@ -47,7 +41,7 @@ export class Session {
 
   /** @param node the ID of the node at the other end */
   constructor(
-    readonly server: SessionHost,
+    readonly server: Server,
     readonly reservations: Reservations,
     readonly node: string,
     readonly onEnd: () => void,
@@ -106,8 +100,7 @@ export class Session {
     { type, wakeOnDelete, isReady }: BlockOptions,
     consumes: boolean,
   ): void {
-    const keys = this.#watched.get(waiter) ?? new Map<string, WatchedKey>();
-    this.#watched.set(waiter, keys);
+    const keys = this.#watched.getOrInsert(waiter, new Map());
     const known = keys.get(`${db}:${key}`);
     if (known !== undefined) {
       known.hasNews = known.isUnseen = false;

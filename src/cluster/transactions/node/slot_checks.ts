@@ -12,29 +12,21 @@ const MOVING = "TRYAGAIN The keys are being migrated to another node";
 /** If locks do not go, such as those of a transaction in doubt, slots open again for as long. */
 const DRAIN_MS = 1000;
 
+type Drain = { readonly slots: ReadonlySet<number>; readonly sinceMs: number };
+
 /** Checks that this shard owns the slots of a request, and that they are not moving. */
 export class SlotChecks {
-  readonly #server: Server;
-  readonly #routing: Routing;
   /** Slots that take no new locks, by the lists that asked for it. */
-  readonly #drains = new Map<
-    readonly number[],
-    { readonly slots: ReadonlySet<number>; readonly sinceMs: number }
-  >();
+  readonly #drains = new Map<readonly number[], Drain>();
 
-  constructor(server: Server, routing: Routing) {
-    this.#server = server;
-    this.#routing = routing;
-  }
+  constructor(readonly server: Server, readonly routing: Routing) {}
 
   /** Refuses new locks on slots for a while; returns them as a set. */
   drain(slots: readonly number[]): ReadonlySet<number> {
-    const sinceMs = this.#server.clock.monotonicMs();
+    const sinceMs = this.server.clock.monotonicMs();
     this.#expire(sinceMs);
-    if (!this.#drains.has(slots)) {
-      this.#drains.set(slots, { slots: new Set(slots), sinceMs });
-    }
-    return this.#drains.get(slots)!.slots;
+    const drain = (): Drain => ({ slots: new Set(slots), sinceMs });
+    return this.#drains.getOrInsertComputed(slots, drain).slots;
   }
 
   endDrain(slots: readonly number[]): void {
@@ -54,7 +46,7 @@ export class SlotChecks {
   /** Without a slot: whether any is drained. */
   #isDrained(slot?: number): boolean {
     if (this.#drains.size === 0) return false;
-    const nowMs = this.#server.clock.monotonicMs();
+    const nowMs = this.server.clock.monotonicMs();
     this.#expire(nowMs);
     for (const { slots, sinceMs } of this.#drains.values()) {
       const isConcerned = slot === undefined || slots.has(slot);
@@ -65,9 +57,8 @@ export class SlotChecks {
 
   /** Whether this shard owns a slot, and is certain of it. */
   serves(slot: number): boolean {
-    const view = this.#routing.view;
-    return view.ownerOf(slot) === view.myShard &&
-      !this.#routing.holds.keepsWrites(slot);
+    const { holds, view } = this.routing;
+    return view.ownerOf(slot) === view.myShard && !holds.keepsWrites(slot);
   }
 
   /** Throws `Retry` unless the request's locks may be taken here. */
@@ -75,8 +66,7 @@ export class SlotChecks {
     { shared, exclusive, whole }: LockSet,
     open: readonly number[],
   ): void {
-    const { holds } = this.#routing;
-    const view = this.#routing.view;
+    const { holds, view } = this.routing;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
     if (holds.isUnconfirmed) throw new Retry(NOT_SERVING);
     this.#checkSlots(shared, open);
@@ -84,8 +74,8 @@ export class SlotChecks {
     const isWholeMoving = whole !== undefined &&
       (holds.keepsWhole(whole === "exclusive") || this.#isDrained());
     if (isWholeMoving) throw new Retry(MOVING);
-    const { core } = this.#server;
-    const isInTransit = this.#server.get(Migrations).inTransit
+    const { core } = this.server;
+    const isInTransit = this.server.get(Migrations).inTransit
       .hasAny((key) => {
         const slot = core.slotOf(key);
         return whole !== undefined || shared.includes(slot) ||
@@ -95,7 +85,7 @@ export class SlotChecks {
   }
 
   #checkSlots(slots: readonly number[], open: readonly number[]): void {
-    const { holds, view, view: { myShard } } = this.#routing;
+    const { holds, view, view: { myShard } } = this.routing;
     const hasMigrating = myShard.migrating.size > 0;
     const { isDraining } = this;
     for (const slot of slots) {
@@ -112,7 +102,7 @@ export class SlotChecks {
 
   /** A slot by which the transaction can find this shard. Throws `Retry` if there is none. */
   anchorFor({ locks: { shared, exclusive } }: RunRequest): number {
-    const { myShard } = this.#routing.view;
+    const { myShard } = this.routing.view;
     const isStable = (slot: number): boolean =>
       this.serves(slot) && !myShard.migrating.has(slot) &&
       !this.#isDrained(slot);

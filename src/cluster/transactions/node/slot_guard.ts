@@ -11,18 +11,13 @@ import {
   type CommandEntry,
   FLAG_BITS,
 } from "../../../framework/entries.ts";
-import { type LockOwner, LockTable } from "../lock_table.ts";
+import { LockTable } from "../lock_table.ts";
 import type { LockSet } from "../messages.ts";
 import { type Postponed, WaitQueue } from "../../../framework/wait.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Hold } from "../../../server/execution/admission_rule.ts";
+import type { PipelineHold } from "./pipeline_holds.ts";
 import { Reservations } from "./reservations.ts";
-
-/** The parts of the server that the guard uses. */
-type GuardHost = Pick<
-  Server,
-  "blocking" | "clock" | "core" | "keyspace" | "turns" | "whenSettled"
->;
 
 /** The methods of `Routing` that the guard calls. That class imports this one. */
 interface GuardedRouting {
@@ -39,9 +34,6 @@ export class SlotGuard implements Hold {
   readonly countsTowardsTimeout = true;
   readonly locks: LockTable;
   readonly reservations: Reservations;
-  readonly #server: GuardHost;
-  readonly #routing: GuardedRouting;
-  readonly #isInDoubt: () => boolean;
   readonly #behindReservations = new WaitQueue("lock");
   /** The locks that the command held up last waits for; undefined for a reservation. */
   #wanted: LockSet | undefined = undefined;
@@ -52,26 +44,11 @@ export class SlotGuard implements Hold {
    * @param onChange is called when locks have been released, or a slot reserved
    */
   constructor(
-    server: GuardHost,
-    routing: GuardedRouting,
-    isInDoubt: () => boolean,
+    readonly server: Server,
+    readonly routing: GuardedRouting,
+    readonly isInDoubt: () => boolean,
     onChange: () => void,
   ) {
-    this.#server = server;
-    this.#routing = routing;
-    this.#isInDoubt = isInDoubt;
-    this.reservations = server.blocking.reservations = new Reservations({
-      clock: server.clock,
-      blocking: server.blocking,
-      slotOf: (key) => server.core.slotOf(key),
-      whenSettled: server.whenSettled,
-      hasLocks: () => !this.locks.held.isEmpty,
-      onChange: (slot) => {
-        this.#updateAdmission(slot);
-        if (this.reservations.has(slot)) onChange();
-        else this.#behindReservations.resumeAll();
-      },
-    });
     const slots = server.keyspace.slots!;
     const locks: LockTable = this.locks = new LockTable({
       onChange: ({ shared, exclusive, whole }, pins) => {
@@ -81,11 +58,17 @@ export class SlotGuard implements Hold {
         }
         for (const slot of shared.concat(exclusive)) {
           if (pins) slots.pin(slot, locks.pinned.isLocked(slot));
-          this.#updateAdmission(slot);
+          routing.closeLane(slot, this.#isClosed(slot));
         }
       },
       onReleased: onChange,
     });
+    this.reservations = new Reservations(server, locks, (slot) => {
+      routing.closeLane(slot, this.#isClosed(slot));
+      if (this.reservations.has(slot)) onChange();
+      else this.#behindReservations.resumeAll();
+    });
+    server.blocking.reservations = this.reservations;
   }
 
   /** Whether any command may have to wait. */
@@ -95,10 +78,6 @@ export class SlotGuard implements Hold {
 
   #isClosed(slot: number): boolean {
     return this.locks.held.isLocked(slot) || this.reservations.has(slot);
-  }
-
-  #updateAdmission(slot: number): void {
-    this.#routing.closeLane(slot, this.#isClosed(slot));
   }
 
   /**
@@ -143,21 +122,14 @@ export class SlotGuard implements Hold {
     const isWrite = (flags & CHANGE_FLAGS) !== 0;
     // Only a transaction in doubt may have been acknowledged without being applied here.
     const readsAll = entries.some(({ traits }) => traits.usesAllKeys) &&
-      this.#routing.seesOneServer(client) && this.#isInDoubt();
-    this.#wanted = {
-      shared: isWrite ? [] : slots,
-      exclusive: isWrite ? slots : [],
-      whole: entries.some(({ traits }) => traits.removes !== undefined)
-        ? "exclusive"
-        : readsAll
-        ? "shared"
-        : undefined,
-    };
+      this.routing.seesOneServer(client) && this.isInDoubt();
+    const removes = entries.some(({ traits }) => traits.removes !== undefined);
+    const whole = removes ? "exclusive" : readsAll ? "shared" : undefined;
+    const [shared, exclusive] = isWrite ? [[], slots] : [slots, []];
+    this.#wanted = { shared, exclusive, whole };
     // A client that a pipeline's command wakes is served before the next, as on one server.
-    const own = this.#server.turns.client?.origin?.locks as
-      | LockOwner
-      | undefined;
-    return this.locks.blocks(this.#wanted, own);
+    const { locks } = this.server.turns.client?.origin ?? {};
+    return this.locks.blocks(this.#wanted, (locks as PipelineHold)?.owner);
   }
 
   /** The error for a command that is held up, if it has waited long enough. */
@@ -168,11 +140,8 @@ export class SlotGuard implements Hold {
   /** The client's command, which was just held up, is tried again when its turn comes. */
   add(client: Client): void {
     const locks = this.#wanted;
-    if (locks === undefined) {
-      this.#behindReservations.add(client);
-      return;
-    }
-    const { clock } = this.#server;
+    if (locks === undefined) return void this.#behindReservations.add(client);
+    const { clock } = this.server;
     const untilMs = clock.monotonicMs() + TRANSACTION_MS_MAX;
     const proceed = (): void => client.resume(wait);
     const age = { stamp: this.locks.newStamp(clock.nowMs()), id: "" };

@@ -8,14 +8,12 @@
  * the child serve one level of the search, and takes another place if there is more.
  */
 
-import type { Clock } from "../../../base/interfaces.ts";
 import { within } from "../../../base/sleep.ts";
+import type { Server } from "../../../server/server.ts";
 import { RESERVATION_MS } from "../waiters.ts";
 
 /** A part of what one write causes. */
 export class Step {
-  /** The same in all parts. Undefined until another node takes part. */
-  id: string | undefined;
   readonly queue: (() => Promise<unknown>)[] = [];
   /** Other clients are kept from these until it is over. */
   readonly slots: Set<number> = new Set();
@@ -24,9 +22,8 @@ export class Step {
   untilMs: number | undefined = undefined;
   #level: Promise<unknown> = Promise.resolve();
 
-  constructor(id: string | undefined) {
-    this.id = id;
-  }
+  /** @param id is the same in all parts, and undefined until another node takes part */
+  constructor(public id: string | undefined) {}
 
   /** Serves what is in the queue, but not what that adds to it. */
   advance(): Promise<unknown> {
@@ -38,8 +35,6 @@ export class Step {
 
 /** Dependencies of {@linkcode Steps}. */
 export interface StepsParts {
-  readonly clock: Pick<Clock, "monotonicMs">;
-  slotOf(key: string): number;
   countHidden(slot: number, by: 1 | -1): void;
   /** Offers the keys that were deferred to their clients. */
   resume(): Promise<void>;
@@ -50,7 +45,6 @@ export interface StepsParts {
 /** The steps under way in a shard. */
 export class Steps {
   readonly all: Set<Step> = new Set();
-  readonly #parts: StepsParts;
   /** By key: the step in whose queue it is, and the one that serves its clients. */
   readonly #deferred = new Map<string, Step>();
   readonly #serving = new Map<string, Step>();
@@ -62,9 +56,7 @@ export class Steps {
   #commit: { readonly id: string; step: Step | undefined } | undefined =
     undefined;
 
-  constructor(parts: StepsParts) {
-    this.#parts = parts;
-  }
+  constructor(readonly server: Server, readonly parts: StepsParts) {}
 
   begin(id: string | undefined): Step {
     const step = new Step(id);
@@ -76,7 +68,7 @@ export class Steps {
   async finish(step: Step): Promise<void> {
     do await step.advance(); while (step.queue.length > 0);
     this.all.delete(step);
-    for (const slot of step.slots) this.#parts.countHidden(slot, -1);
+    for (const slot of step.slots) this.parts.countHidden(slot, -1);
     step.ended.resolve();
   }
 
@@ -125,7 +117,7 @@ export class Steps {
     step.queue.push(async () => {
       this.#deferred.delete(key);
       this.#serving.set(key, step);
-      await this.#parts.resume();
+      await this.parts.resume();
       await this.#whenServed(key);
     });
     return true;
@@ -149,15 +141,15 @@ export class Steps {
   }
 
   #hide({ slots }: Step, key: string): void {
-    const slot = this.#parts.slotOf(key);
+    const slot = this.server.core.slotOf(key);
     if (slots.has(slot)) return;
     slots.add(slot);
-    this.#parts.countHidden(slot, 1);
+    this.parts.countHidden(slot, 1);
   }
 
   async #whenServed(key: string): Promise<void> {
-    const slot = this.#parts.slotOf(key);
-    for (let end; (end = this.#parts.whenReleased(slot));) await end;
+    const slot = this.server.core.slotOf(key);
+    for (let end; (end = this.parts.whenReleased(slot));) await end;
     this.#serving.delete(key);
   }
 
@@ -167,7 +159,7 @@ export class Steps {
   enqueue(step: Step, waiter: string): Promise<void> {
     const called = Promise.withResolvers<void>();
     step.queue.push(async () => {
-      const nowMs = this.#parts.clock.monotonicMs();
+      const nowMs = this.server.clock.monotonicMs();
       const leftMs = (step.untilMs ??= nowMs + RESERVATION_MS) - nowMs;
       const { promise, resolve } = Promise.withResolvers<void>();
       this.#called.set(waiter, { step, resolve });

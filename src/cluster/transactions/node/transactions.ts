@@ -25,7 +25,6 @@ import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Storage } from "../../../persistence/node/storage.ts";
 import type { OpenTrial } from "./open_trial.ts";
-import type { PipelineHold } from "./pipeline_holds.ts";
 import { PREFIXES_QUESTION } from "../key_prefixes.ts";
 import { SCRIPT_RATES_QUESTION } from "../script_rates.ts";
 import { CopyBudget } from "../../forwarding/copy_budget.ts";
@@ -43,8 +42,8 @@ export class Transactions {
   readonly coordinator: Coordinator;
   readonly openTrial: OpenTrial;
   readonly copyBudget: CopyBudget;
+  readonly participant: Participant;
   readonly #checks: SlotChecks;
-  readonly #participant: Participant;
   readonly #resolver: Resolver;
   readonly #sessions = new Set<Session>();
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
@@ -62,10 +61,7 @@ export class Transactions {
     const onChange = this.#onChange;
     const self = (): string => routing.view.me;
     const detached = new DetachedExecutor(server);
-    const copyBudget = this.copyBudget = new CopyBudget(
-      server.transient,
-      server.process,
-    );
+    const copyBudget = this.copyBudget = new CopyBudget(server);
     const channels = this.channels = new Channels({
       connect: (channel) =>
         channel.node === self()
@@ -95,7 +91,6 @@ export class Transactions {
       server,
       detached,
       this.coordinator,
-      self,
     );
     this.guard = new SlotGuard(
       server,
@@ -104,13 +99,9 @@ export class Transactions {
       onChange,
     );
     const checks = this.#checks = new SlotChecks(server, routing);
-    const trials = new Trials(
-      server,
-      detached,
-      (isSuspended) => routing.suspendLanes(isSuspended),
-    );
+    const trials = new Trials(server, detached, routing);
     this.openTrial = trials.open;
-    const participant = this.#participant = new Participant(server, {
+    const participant = this.participant = new Participant(server, {
       routing,
       guard: this.guard,
       checks,
@@ -150,7 +141,7 @@ export class Transactions {
       node,
       () => {
         this.#sessions.delete(session);
-        this.#participant.abandon(session);
+        this.participant.abandon(session);
       },
     );
     this.#sessions.add(session);
@@ -184,7 +175,7 @@ export class Transactions {
     return {
       send: (request) =>
         defer(() => {
-          if (!session.isEnded) this.#participant.receive(session, request);
+          if (!session.isEnded) this.participant.receive(session, request);
         }),
       close: () => session.end(),
     };
@@ -194,7 +185,7 @@ export class Transactions {
 
   /** To be called when this node begins to lead its shard, or does no more. */
   lead(epoch: number | undefined): void {
-    this.#participant.lead(epoch);
+    this.participant.lead(epoch);
     this.#dismissWaiters();
   }
 
@@ -204,7 +195,7 @@ export class Transactions {
     for (const session of this.#sessions) {
       if (!hasFallenSilent(session.node, before, view)) continue;
       // If it is only slow, it tries its transactions and blocked commands again.
-      this.#participant.abandon(session);
+      this.participant.abandon(session);
       session.dismiss(() => false);
     }
     this.#dismissWaiters();
@@ -213,7 +204,7 @@ export class Transactions {
   /** Sends away the waiters whose keys are no longer served here. */
   #dismissWaiters(): void {
     const { view } = this.routing;
-    const { isLeading } = this.#participant;
+    const { isLeading } = this.participant;
     for (const session of this.#sessions) {
       session.dismiss((slot) =>
         isLeading && view.ownerOf(slot) === view.myShard &&
@@ -227,19 +218,10 @@ export class Transactions {
    * while, and `onDrained` follows.
    */
   drain(slots: readonly number[]): boolean {
-    this.#participant.flushFinished();
-    if (this.#participant.pins(this.#checks.drain(slots))) return false;
+    this.participant.flushFinished();
+    if (this.participant.pins(this.#checks.drain(slots))) return false;
     this.#checks.endDrain(slots);
     return true;
-  }
-
-  /** The locks that a coordinator has taken here for pipelines, unless they are lost. */
-  holdOf(id: string): PipelineHold | undefined {
-    return this.#participant.branches.get(id)?.hold;
-  }
-
-  get isWholeLocked(): boolean {
-    return this.guard.locks.held.isWhole;
   }
 
   /** Resolves to whether `drain` has succeeded in time. */
@@ -262,7 +244,7 @@ export class Transactions {
   readonly #sweep = (): void => {
     const { clock } = this.server;
     const { ledger } = this.server.get(Storage);
-    const participant = this.#participant;
+    const participant = this.participant;
     const nowMs = clock.monotonicMs();
     this.#timer = undefined;
     participant.sweep(nowMs);
@@ -275,7 +257,7 @@ export class Transactions {
   };
 
   get #inDoubtCount(): number {
-    return this.#participant.branches.values()
+    return this.participant.branches.values()
       .filter(({ state }) => state === "in doubt" || state === "committed")
       .length;
   }
@@ -288,7 +270,7 @@ export class Transactions {
       `cluster_transactions_committed:${committed}`,
       `cluster_transactions_failed:${failed}`,
       `cluster_transactions_retried:${retried}`,
-      `cluster_transactions_active:${this.#participant.branches.size}`,
+      `cluster_transactions_active:${this.participant.branches.size}`,
       `cluster_transactions_in_doubt:${this.#inDoubtCount}`,
       `cluster_transactions_records:${prepared.size + decided.size}`,
       `cluster_transactions_lock_waits:${this.guard.locks.waitCount}`,
@@ -300,7 +282,7 @@ export class Transactions {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.openTrial.close();
-    this.clients.close();
+    this.clients.batches.close();
     this.coordinator.close();
     this.channels.close();
     for (const session of [...this.#sessions]) session.close();

@@ -15,7 +15,6 @@ import {
 import { OUT_OF_MEMORY } from "../../../framework/errors.ts";
 import { FrameArguments } from "../../../framework/frame_arguments.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
-import type { Handler } from "../../../framework/spec.ts";
 import type { BlockOptions } from "../../../framework/services.ts";
 import { FOR_REPLICAS } from "../../../core/mod.ts";
 import { OutOfMemory } from "../../../keyspace/mod.ts";
@@ -24,7 +23,7 @@ import type { DetachedExecutor } from "../../../scripting/node/detached_executor
 import { ScriptUndo } from "../../../scripting/node/script_undo.ts";
 import { isStream } from "../../../types/stream/tag.ts";
 import { HAS_WAITER, Refusal, Retry, TOO_LARGE } from "../errors.ts";
-import type { Author, Command, Header, Result, Wait } from "../messages.ts";
+import type { Author, Command, Result, RunRequest, Wait } from "../messages.ts";
 import {
   ALLOWS_OOM,
   bytesOf,
@@ -35,12 +34,13 @@ import {
   SCRIPTED,
   type Statement,
 } from "../statement.ts";
-import type { HeldMessage, RedoLog } from "../redo_log.ts";
+import type { HeldMessage } from "../redo_log.ts";
 import { isError, lineOf } from "../statements/resp.ts";
 import { silentPort } from "../../../server/execution/silent_port.ts";
 import { type Context, context } from "../../../framework/context.ts";
 import type { Server } from "../../../server/server.ts";
-import { OpenTrial } from "./open_trial.ts";
+import type { Branch } from "./branch.ts";
+import { type Lanes, OpenTrial } from "./open_trial.ts";
 import { Savepoint } from "../../../server/execution/savepoint.ts";
 
 /** The contexts of a trial's commands, by the flags of their statements. */
@@ -54,35 +54,15 @@ const CONTEXTS: Readonly<Record<number, Context>> = {
 /** Effects are replayed with the headroom that a master's writes have. */
 const REDO = context("log", { isReplay: true, isMaster: true });
 
-/** A transaction's state in this shard, as trials need it. */
-export interface Workspace {
-  readonly redo: RedoLog;
-  /** The Unix time in milliseconds that all its commands see. */
-  readonly nowMs: number;
-  readonly header: Header;
-  /** It has run a command that may write. Otherwise its effects are only expiry. */
-  mayHaveWritten: boolean;
-}
-
 /** Replaying less is cheaper than keeping a trial open. */
 const OPEN_BYTES_MIN = 256;
 
 /** The heap of a server that is not near its limit has room for many writes of this size. */
 const UNTRIED_BYTES_MAX = 256 * 1024;
 
-/** Registers a transaction's waiter for a key. */
-export type KeyRegistrar = (
-  db: number,
-  key: string,
-  options: BlockOptions,
-  consumes: boolean,
-) => void;
-
 /** Tries the commands of transactions on this shard, and commits their effects. */
 export class Trials {
   readonly open: OpenTrial;
-  readonly #server: Server;
-  readonly #detached: DetachedExecutor;
   readonly #undo: ScriptUndo;
   readonly #savepoint: Savepoint;
   readonly #client: Client;
@@ -91,19 +71,18 @@ export class Trials {
   /** As of the beginning of the trial. */
   #isOutOfMemory = false;
   #wait: Wait | undefined = undefined;
-  #register: KeyRegistrar = () => {};
+  /** The branch whose commands are being tried. */
+  #branch: Branch | undefined = undefined;
 
   constructor(
-    server: Server,
-    detached: DetachedExecutor,
-    suspendLanes: (isSuspended: boolean) => void,
+    readonly server: Server,
+    readonly detached: DetachedExecutor,
+    lanes: Lanes,
   ) {
-    this.#server = server;
-    this.#detached = detached;
     this.#undo = new ScriptUndo(server);
     this.#savepoint = new Savepoint(server, server.outcomes);
     const rollBack = (): void => this.#undo.takeBack();
-    this.open = new OpenTrial(server, { rollBack, suspendLanes });
+    this.open = new OpenTrial(server, lanes, rollBack);
     // The coordinator has checked the permissions.
     const user = almighty(server.table, server.config);
     const newClient = (): Client =>
@@ -126,21 +105,16 @@ export class Trials {
    * generation, where it would keep each transaction alive until a full collection.
    */
   readonly #hold = (deliver: () => void): void => {
-    const eventClass = this.#server.keyspace.reportedClass;
+    const eventClass = this.server.keyspace.reportedClass;
     this.#messages.push({ eventClass, deliver });
   };
 
-  /** Tries commands, and adds their effects to the workspace. Throws `Refusal` and `Retry`. */
-  run(
-    workspace: Workspace,
-    round: number,
-    commands: readonly Command[],
-    register: KeyRegistrar,
-    replyBytesMax: number = TRANSACTION_BYTES_MAX,
-  ): Result[] {
-    const { keyspace, memoryCheck, pubsub, turns } = this.#server;
+  /** Tries commands, and adds their effects to the branch. Throws `Refusal` and `Retry`. */
+  run(branch: Branch, request: RunRequest, replyBytesMax: number): Result[] {
+    const { commands } = request;
+    const { keyspace, memoryCheck, pubsub, turns } = this.server;
     const { open } = this;
-    const { redo } = workspace;
+    const { redo } = branch;
     const earlier = open.redo === redo ? "" : redo.effects;
     const staysOpen = open.redo === redo || earlier.length >= OPEN_BYTES_MIN;
     if (open.redo !== redo) {
@@ -149,8 +123,8 @@ export class Trials {
       this.#begin();
     }
     const slots = slotsOf(commands);
-    this.#register = register;
-    turns.freeze(workspace.nowMs);
+    this.#branch = branch;
+    turns.freeze(branch.nowMs);
     // Keys expire in a trial, so that its effects say so.
     keyspace.slots!.suspendPins(slots);
     let isSound = false;
@@ -161,21 +135,14 @@ export class Trials {
         const discards = staysOpen && commands.some(isDiscarded);
         const [{ length }, dirty] = [redo.effects, call.x.dirtyCount()];
         if (discards) this.#savepoint.set();
-        const results = this.#executeAll(
-          call,
-          workspace,
-          round,
-          commands,
-          staysOpen,
-          replyBytesMax,
-        );
+        const results = this.#executeAll(request, staysOpen, replyBytesMax);
         if (discards) this.#savepoint.rollBack(dirty);
         // Otherwise the rollback has undone effects that the redo log has.
         isSound = !discards || redo.effects.length === length;
         return results;
       });
     } finally {
-      pubsub.hold = undefined;
+      pubsub.hold = this.#branch = undefined;
       if (staysOpen && isSound) open.keep(redo);
       else if (open.redo === redo) open.close();
       else this.#undo.takeBack();
@@ -185,30 +152,35 @@ export class Trials {
   }
 
   #executeAll(
-    { x }: Call,
-    workspace: Workspace,
-    round: number,
-    commands: readonly Command[],
+    { commands, round }: RunRequest,
     staysOpen: boolean,
     replyBytesMax: number,
   ): Result[] {
+    const { x } = this.server.core;
+    const branch = this.#branch!;
     let bytesLeft = replyBytesMax;
     return commands.map((command, at) => {
       const { statement } = command;
       const entry = this.#admit(statement);
       // Blocked clients would be served between the commands, if it were not for the batch.
-      if (workspace.header.isBatched && workspace.mayHaveWritten) {
+      if (branch.header.isBatched && branch.mayHaveWritten) {
         this.#checkWaiters(entry, statement.db);
       }
       const first = x.effectsCount();
       const isUnseen = !staysOpen && at === commands.length - 1;
-      const handler = isUnseen && this.#needsNoTrial(entry, statement)
-        ? recordOnly
-        : undefined;
-      const reply = this.#execute(entry, statement, bytesLeft, handler);
+      const isBlind = isUnseen && this.#needsNoTrial(entry, statement);
+      const reply = this.#execute(entry, statement, bytesLeft, isBlind);
       bytesLeft -= reply.length;
       const hasEffects = x.effectsCount() > first;
-      this.#keep(workspace, round, command, entry, first);
+      const isKept = !isDiscarded(command);
+      const effects = isKept ? this.#effectsFrom(first) : "";
+      const messages = this.#messages.filter(({ eventClass }) =>
+        isKept || eventClass !== "expired"
+      );
+      if (effects !== "" || messages.length > 0) {
+        branch.mayHaveWritten ||= (entry.flagBits & CHANGE_FLAGS) !== 0;
+        branch.redo.add({ round, effects, messages });
+      }
       return { reply, hasEffects, wait: this.#wait };
     });
   }
@@ -219,7 +191,7 @@ export class Trials {
    * @param isQuiet the transaction has its own notifications
    */
   commit(effects: string, isQuiet: boolean, record: () => void): void {
-    const server = this.#server;
+    const server = this.server;
     server.turns.tick();
     this.#begin();
     try {
@@ -235,7 +207,7 @@ export class Trials {
 
   /** Reports the keys that the last commit changed as the writes of another node's client. */
   reportChangesAs(author: Author): void {
-    const { changeLog, tracking } = this.#server;
+    const { changeLog, tracking } = this.server;
     const client = tracking.current = this.#replayer;
     client.context = { ...REDO, origin: { author, refuse: () => {} } };
     changeLog.drain();
@@ -245,26 +217,26 @@ export class Trials {
 
   /** Opens the undo log. */
   #begin(): void {
-    const { core: { x }, effects } = this.#server;
+    const { core: { x }, effects } = this.server;
     effects.close();
     x.scriptMark(this.#undo.begin(true));
   }
 
   #inFrame<Value>(work: (call: Call) => Value): Value {
     try {
-      return this.#detached.inFrame(work);
+      return this.detached.inFrame(work);
     } catch (error) {
       throw error instanceof OutOfMemory ? new Refusal(OUT_OF_MEMORY) : error;
     } finally {
-      this.#server.keyspace.isQuiet = false;
+      this.server.keyspace.isQuiet = false;
     }
   }
 
   /** Loads a statement into the frame, unless the server's state refuses it. */
   #admit(statement: Statement): CommandEntry {
-    const { config, memoryCheck, admission } = this.#server;
+    const { config, memoryCheck, admission } = this.server;
     const { name, db, protocol, flags } = statement;
-    const entry = this.#detached.entryOf(name);
+    const entry = this.detached.entryOf(name);
     if (entry === undefined) throw new Refusal(`ERR unknown command '${name}'`);
     if (db >= config.values.databases) {
       throw new Refusal("ERR DB index is out of range");
@@ -278,7 +250,7 @@ export class Trials {
     client.context = CONTEXTS[flags & (SCRIPTED | MAY_BLOCK)];
     client.isNoTouch = (flags & NO_TOUCH) !== 0;
     client.trial!.isInternal = (flags & QUIET) !== 0;
-    this.#detached.load(statement.args);
+    this.detached.load(statement.args);
     const refusal = admission.forScript(client, entry, {
       isReplay: false,
       isReadOnly: false,
@@ -297,7 +269,7 @@ export class Trials {
 
   /** Throws `Refusal` if the command in the frame would meet what its batch has added for a blocked client. */
   #checkWaiters({ flagBits, spec }: CommandEntry, db: number): void {
-    const { blocking, core } = this.#server;
+    const { blocking, core } = this.server;
     if (!blocking.isAny) return;
     const args = new FrameArguments(core, 0);
     for (const { index, flags } of getKeys(spec, args)) {
@@ -317,7 +289,7 @@ export class Trials {
 
   /** Whether the command in the frame cannot fail, and has no outcome but itself as its effect. */
   #needsNoTrial({ traits }: CommandEntry, statement: Statement): boolean {
-    const { core: { x }, engine, keyspace, memoryCheck } = this.#server;
+    const { core: { x }, engine, keyspace, memoryCheck } = this.server;
     return traits.isBlindWrite &&
       (x.frameCount() - 1) % traits.argumentsPerKey === 0 &&
       bytesOf(statement) <= UNTRIED_BYTES_MAX && !keyspace.hasListeners &&
@@ -328,15 +300,16 @@ export class Trials {
     entry: CommandEntry,
     { flags }: Statement,
     bytesMax: number,
-    handler: Handler | undefined,
+    isBlind: boolean,
   ): string {
-    const { executor: { invoker }, heapRoom, keyspace } = this.#server;
+    const { executor: { invoker }, heapRoom, keyspace } = this.server;
     const { resourceFailures } = invoker;
     this.#wait = undefined;
     this.#messages = [];
     keyspace.isQuiet = (flags & QUIET) !== 0;
-    const reply = this.#detached.run(
-      this.#client,
+    const [client, handler] = [this.#client, isBlind ? recordOnly : undefined];
+    const reply = this.detached.run(
+      client,
       entry,
       bytesMax,
       undefined,
@@ -350,43 +323,31 @@ export class Trials {
 
   /** The command in the frame would wait for keys. */
   #block(options: BlockOptions): void {
-    const { call } = this.#server.executor;
+    const { call } = this.server.executor;
+    const { header, session } = this.#branch!;
     const { timeoutMs, againMs } = options;
     const consumes = (call.entry.flagBits & FLAG_BITS.write) !== 0;
     this.#wait = {
       timeoutMs: Math.min(timeoutMs, Number.MAX_SAFE_INTEGER),
-      againMs: againMs === undefined
-        ? undefined
-        : Math.min(Math.ceil(againMs), Number.MAX_SAFE_INTEGER),
+      againMs: againMs && Math.min(Math.ceil(againMs), Number.MAX_SAFE_INTEGER),
       lastArgument: call.argText(call.argc - 1),
     };
     for (const index of options.keys) {
-      this.#register(call.db, call.argText(index), options, consumes);
+      session!.register(
+        header.waiter,
+        call.db,
+        call.argText(index),
+        options,
+        consumes,
+      );
     }
     options.onTimeout(call.reply);
   }
 
-  /** Adds what a command has done to the redo log; its effects begin at number `first`. */
-  #keep(
-    workspace: Workspace,
-    round: number,
-    command: Command,
-    entry: CommandEntry,
-    first: number,
-  ): void {
-    const isKept = !isDiscarded(command);
-    const bytesMax = TRANSACTION_BYTES_MAX - workspace.redo.effects.length;
-    const effects = isKept ? this.#effectsFrom(first, bytesMax) : "";
-    const messages = isKept
-      ? this.#messages
-      : this.#messages.filter(({ eventClass }) => eventClass !== "expired");
-    if (effects === "" && messages.length === 0) return;
-    workspace.mayHaveWritten ||= (entry.flagBits & CHANGE_FLAGS) !== 0;
-    workspace.redo.add({ round, effects, messages });
-  }
-
-  #effectsFrom(first: number, bytesMax: number): string {
-    const { core, core: { x }, heapRoom } = this.#server;
+  /** The effects of the last command, which begin at number `first`. */
+  #effectsFrom(first: number): string {
+    const bytesMax = TRANSACTION_BYTES_MAX - this.#branch!.redo.effects.length;
+    const { core, core: { x }, heapRoom } = this.server;
     if (x.effectsFailed() !== 0) throw new OutOfMemory();
     let effects = "";
     let selected = -1;
@@ -407,7 +368,7 @@ export class Trials {
   /** As a replica applies them: nothing refuses a command, and nothing expires. */
   #replay(call: Call, effects: string, isQuiet: boolean): void {
     if (effects === "") return;
-    const { core, executor, keyspace, renamed, table } = this.#server;
+    const { core, executor, keyspace, renamed, table } = this.server;
     const { x } = call;
     const client = this.#replayer;
     const { resourceFailures } = executor.invoker;
@@ -415,7 +376,7 @@ export class Trials {
     x.holdExpiry(1);
     x.outputSelect(0);
     try {
-      this.#detached.forEachCommand(effects, () => {
+      this.detached.forEachCommand(effects, () => {
         if (core.argLength(0) === 6 && call.argText(0) === "SELECT") {
           client.db = Number(call.argText(1));
           return;

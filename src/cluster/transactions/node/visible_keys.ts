@@ -1,6 +1,11 @@
-/** Participants run statements with all permissions, so the coordinator filters the names of keys. */
+/** Participants run statements with all permissions, so the coordinator checks the keys that those do not name. */
 
 import type { User } from "../../../acl/mod.ts";
+import { upperCase } from "../../../base/byte_string.ts";
+import type { Client } from "../../../framework/client.ts";
+import type { CommandEntry } from "../../../framework/entries.ts";
+import type { Server } from "../../../server/server.ts";
+import { sortLookupsOf } from "../statements/gather.ts";
 import { FORBIDDEN_KEY } from "../../../commands/generic/scan.ts";
 import type { Statement } from "../statement.ts";
 import {
@@ -35,4 +40,17 @@ export function visibleReply(
   if (name === "keys") return filtered(reply);
   const cursorEnd = elementEnd(reply, reply.indexOf("\n") + 1);
   return reply.slice(0, cursorEnd) + filtered(reply.slice(cursorEnd));
+}
+
+/** Why a SORT in the current frame may not follow its patterns. */
+export function sortRefusal(
+  { access }: Server,
+  client: Client,
+  entry: CommandEntry,
+  args: readonly string[],
+): string | undefined {
+  const [[option] = []] = sortLookupsOf(entry.traits, args);
+  if (!option || access.mayReadAllKeys(client, entry)) return undefined;
+  const name = upperCase(option);
+  return `ERR ${name} option of SORT denied due to insufficient ACL permissions.`;
 }

@@ -5,17 +5,18 @@
  */
 
 import type { Policy } from "../../../framework/forwarding_policy.ts";
+import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
-import type { Context, Key } from "./context.ts";
-import { elementEnd, integerReply, isError, lineOf } from "./resp.ts";
+import type { Context, Key, Outcome } from "./context.ts";
+import { elementEnd, isError, lineOf } from "./resp.ts";
 
 type Groups = Extract<Policy, { readonly kind: "groups" }>;
 
 /** The pieces of one or more statements, and the way from the pieces' replies to theirs. */
 export interface Split {
   readonly pieces: readonly Piece[];
-  join(replies: readonly string[]): string[];
+  join(results: readonly Result[]): Outcome[];
 }
 
 /** One shard's groups, and its reply with the place of the next element. */
@@ -35,7 +36,8 @@ export class Coalesced {
 
   /** Begins with a statement of whole groups that no key's value can make fail as a whole; undefined for any other. */
   static of(context: Context, statement: Statement): Coalesced | undefined {
-    const { forwarding: policy, spanning } = context.facts.traitsOf(statement);
+    const { forwarding: policy, spanning } =
+      context.facts.entryOf(statement).traits;
     if (policy?.kind !== "groups" || spanning === "all or none") {
       return undefined;
     }
@@ -66,7 +68,7 @@ export class Coalesced {
     this.statements.push(statement);
     for (let at = 0; at < count; at++) {
       const slot = statement.slots?.[at] ??
-        facts.slotOf(statement.args[1 + at * size]);
+        facts.core.slotOf(statement.args[1 + at * size]);
       transaction.lock(slot, mode);
       this.#slots.push(slot);
     }
@@ -104,25 +106,27 @@ export class Coalesced {
     }
     const tail = trailing === 0 ? [] : this.statements[0].args.slice(-trailing);
     for (const { args } of shares) args.push(...tail);
-    return { pieces, join: (replies) => this.#join(replies, shares, owners) };
+    return { pieces, join: (results) => this.#join(results, shares, owners) };
   }
 
   #join(
-    replies: readonly string[],
-    shares: readonly Share[],
-    owners: readonly Share[],
-  ): string[] {
+    results: readonly Result[],
+    shares: Share[],
+    owners: Share[],
+  ): Outcome[] {
     const { joining } = this.policy;
-    const error = replies.find(isError);
+    const error = results.find(({ reply }) => isError(reply));
     if (error !== undefined || joining === "first") {
-      return this.statements.map(() => error ?? replies[0]);
+      return this.statements.map(() => ({
+        reply: (error ?? results[0]).reply,
+      }));
     }
     if (joining !== "places") {
-      const sum = replies.reduce((sum, one) => sum + Number(lineOf(one)), 0);
-      return [integerReply(sum)];
+      const counts = results.map(({ reply }) => Number(lineOf(reply)));
+      return [{ reply: `:${counts.reduce((sum, count) => sum + count)}\r\n` }];
     }
     shares.forEach((share, place) => {
-      share.reply = replies[place];
+      share.reply = results[place].reply;
       share.at = share.reply.indexOf("\n") + 1;
     });
     let key = 0;
@@ -135,7 +139,7 @@ export class Coalesced {
         share.at = elementEnd(share.reply, start);
         reply += share.reply.slice(start, share.at);
       }
-      return reply;
+      return { reply };
     });
   }
 }

@@ -1,9 +1,16 @@
 /** The state that the statements of one attempt share: the transaction, and where each key is. */
 
 import { lowerCase } from "../../../base/byte_string.ts";
+import type { Random } from "../../../base/interfaces.ts";
+import {
+  CHANGE_FLAGS,
+  type CommandEntry,
+  FLAG_BITS,
+} from "../../../framework/entries.ts";
+import { getKeys } from "../../../framework/key_positions.ts";
 import { NOBODY } from "../../forwarding/plan.ts";
 import { Retry } from "../errors.ts";
-import type { LockMode, Result } from "../messages.ts";
+import type { LockMode, Result, Wait } from "../messages.ts";
 import {
   ALLOWS_OOM,
   NO_TOUCH,
@@ -11,24 +18,55 @@ import {
   type Statement,
 } from "../statement.ts";
 import type { Piece, Transaction } from "../transaction.ts";
-import type { Traits } from "../../../framework/traits.ts";
 
-/** An argument that is a key, with the flags of its key spec. */
-export interface KeyReference {
-  readonly index: number;
-  readonly flags: readonly string[];
+export function mayBlock({ flagBits }: CommandEntry): boolean {
+  return (flagBits & FLAG_BITS.blocking) !== 0;
 }
 
 /** The command table and the hash function, as statements need them. */
-export interface CommandFacts {
+export class CommandFacts {
+  constructor(
+    readonly table: { entryOf(name: string): CommandEntry | undefined },
+    readonly core: { slotOf(key: string): number },
+    readonly databases: number,
+  ) {}
+
+  entryOf({ name }: Statement): CommandEntry {
+    return this.table.entryOf(name)!;
+  }
+
   /** Empty if the command has no keys, or its arguments are wrong. */
-  keysOf(statement: Statement): readonly KeyReference[];
-  mayWrite(name: string): boolean;
-  traitsOf(statement: Statement): Traits;
+  keysOf(statement: Statement): readonly Pick<Key, "index" | "flags">[] {
+    const { spec, traits } = this.entryOf(statement);
+    if (traits.shardChannels === "publishes") return [{ index: 1, flags: [] }];
+    return getKeys(spec, statement.args);
+  }
+
+  namesOf(statement: Statement): string[] {
+    return this.keysOf(statement).map(({ index }) => statement.args[index]);
+  }
+
+  slotsOf(one: Statement): readonly number[] {
+    return one.slots ?? this.namesOf(one).map((key) => this.core.slotOf(key));
+  }
+
   /** Whether the number of its keys stands before them. */
-  countsKeys(statement: Statement): boolean;
-  readonly databases: number;
-  slotOf(key: string): number;
+  countsKeys(statement: Statement): boolean {
+    return this.entryOf(statement).spec.keys![0].findKeys.type === "keynum";
+  }
+
+  mayWrite(statement: Statement): boolean {
+    return (this.entryOf(statement).flagBits & CHANGE_FLAGS) !== 0;
+  }
+
+  /** Whether the shards run a statement that is no script. */
+  isRelayed(one: Statement): boolean {
+    return one.slots !== undefined || this.entryOf(one).traits.usesAllKeys ||
+      this.keysOf(one).length > 0;
+  }
+
+  readonly isScript = (one: Statement | string): boolean =>
+    typeof one !== "string" && this.entryOf(one).traits.script !== undefined;
 }
 
 /** A key of a statement. */
@@ -38,20 +76,24 @@ export interface Key {
   readonly slot: number;
   /** Its place among the arguments; 0 if it is no argument. */
   readonly index: number;
-  readonly flags: KeyReference["flags"];
+  readonly flags: readonly string[];
 }
 
 /** A statement's reply, and how it would wait if it blocks. */
 export interface Outcome {
   readonly reply: string;
-  readonly wait?: {
-    /** 0: without a limit. */
-    readonly timeoutMs: number;
-    readonly againMs: number | undefined;
-    /** The statement for the next attempt. */
-    readonly statement: Statement;
-  };
+  /** It has the statement for the next attempt. */
+  readonly wait?: Omit<Wait, "lastArgument"> & { statement: Statement };
 }
+
+/** Runs a statement whose keys are in several shards, in rounds of its own. */
+export type Strategy = (
+  context: Context,
+  statement: Statement,
+  keys: readonly Key[],
+) => Promise<Outcome>;
+
+const REHASHING = "TRYAGAIN Multiple keys request during rehashing of slot";
 
 /** The flags that the commands derived from a statement keep. */
 const INHERITED = SCRIPTED | ALLOWS_OOM | NO_TOUCH;
@@ -72,65 +114,49 @@ export function outcomeOf(
   statement: Statement,
   { reply, wait }: Result,
 ): Outcome {
-  return wait === undefined
-    ? { reply }
-    : { reply, wait: { ...wait, statement } };
+  return { reply, wait: wait && { ...wait, statement } };
 }
 
 /** Locks and locates the keys of statements, and makes pieces for their shards. */
 export class Context {
-  readonly transaction: Transaction;
-  readonly facts: CommandFacts;
+  /** What its scripts have published, to be delivered if it commits. */
+  readonly messages: (() => void)[] = [];
   /** Writes take shared locks, because they are only evaluated: see `probe`. */
   isProbing = false;
   /** The shards of the keys in slots that move key by key, by `db:key`. */
   #located: Map<string, number> | undefined = undefined;
 
-  constructor(transaction: Transaction, facts: CommandFacts) {
-    this.transaction = transaction;
-    this.facts = facts;
-  }
+  constructor(
+    readonly transaction: Transaction,
+    readonly facts: CommandFacts,
+    readonly random: Random,
+  ) {}
 
-  modeOf({ name }: Statement): LockMode {
-    return this.facts.mayWrite(name) && !this.isProbing
-      ? "exclusive"
-      : "shared";
+  modeOf(statement: Statement): LockMode {
+    const writes = this.facts.mayWrite(statement) && !this.isProbing;
+    return writes ? "exclusive" : "shared";
   }
 
   /** The keys of a statement, which the next round locks. */
   lockKeys(statement: Statement, mode = this.modeOf(statement)): Key[] {
     const keys = this.facts.keysOf(statement);
     // MOVE has one key and a database, and COPY has two keys and an option.
-    const { leavesDatabase } = this.facts.traitsOf(statement);
+    const { leavesDatabase } = this.facts.entryOf(statement).traits;
     return keys.map(({ index, flags }) => {
       const name = statement.args[index];
-      const slot = this.facts.slotOf(name);
+      const slot = this.facts.core.slotOf(name);
       this.transaction.lock(slot, mode);
       const db = leavesDatabase && index === 2
         ? destinationOf(statement, this.facts.databases)
         : statement.db;
       // A slot that moves key by key leaves with one database only.
-      if (
-        (db !== statement.db || leavesDatabase && keys.length === 1) &&
-        this.transaction.map.targetOf(slot) !== NOBODY
-      ) {
-        throw new Retry(
-          "TRYAGAIN Multiple keys request during rehashing of slot",
-        );
+      const mayLeave = db !== statement.db ||
+        leavesDatabase && keys.length === 1;
+      if (mayLeave && this.transaction.map.targetOf(slot) !== NOBODY) {
+        throw new Retry(REHASHING);
       }
       return { name, db, slot, index, flags };
     });
-  }
-
-  /** Whether `locate` has something to do for these keys. */
-  isLocated(keys: readonly Key[]): boolean {
-    return !this.transaction.map.hasOpenSlots ||
-      keys.every((key) => !this.#isUnknown(key));
-  }
-
-  #isUnknown(key: Key): boolean {
-    return this.transaction.map.targetOf(key.slot) !== NOBODY &&
-      !this.#located?.has(`${key.db}:${key.name}`);
   }
 
   /**
@@ -139,7 +165,9 @@ export class Context {
    */
   async locate(keys: readonly Key[]): Promise<void> {
     const { transaction, transaction: { map } } = this;
-    const unknown = keys.filter((key) => this.#isUnknown(key));
+    const unknown = keys.filter(({ db, name, slot }) =>
+      map.targetOf(slot) !== NOBODY && !this.#located?.has(`${db}:${name}`)
+    );
     if (unknown.length === 0) return;
     const results = await transaction.run(unknown.map(({ name, db, slot }) => ({
       shard: map.ownerOf(slot),
@@ -162,11 +190,9 @@ export class Context {
       this.transaction.map.ownerOf(slot);
   }
 
-  /** The keys by their shards, in order. */
+  /** The keys by their shards. */
   byShard(keys: readonly Key[]): Key[][] {
-    const groups: Key[][] = [];
-    for (const key of keys) (groups[this.shardOf(key)] ??= []).push(key);
-    return groups.filter(() => true);
+    return [...Map.groupBy(keys, (key) => this.shardOf(key)).values()];
   }
 
   /** A statement for the shard that has all these keys. */
@@ -177,15 +203,13 @@ export class Context {
 
   /** A command about one key, on a statement's behalf. */
   on(
-    statement: Statement,
+    { flags: inherited }: Statement,
     key: Key,
     args: readonly string[],
     flags = 0,
   ): Piece {
-    const { db } = key;
-    return this.piece(derived({ db, flags: statement.flags }, args, flags), [
-      key,
-    ]);
+    const statement = derived({ db: key.db, flags: inherited }, args, flags);
+    return this.piece(statement, [key]);
   }
 }
 

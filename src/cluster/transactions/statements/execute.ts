@@ -1,15 +1,18 @@
 /** Runs a sequence of statements in a transaction, in as few rounds as their keys allow. */
 
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
-import type { Random } from "../../../base/interfaces.ts";
 import { fanOut } from "../../forwarding/fan_out.ts";
 import type { FanOutPlan } from "../../forwarding/plan.ts";
 import type { Subrequests } from "../../forwarding/subrequests.ts";
-import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
-import type { Piece } from "../transaction.ts";
 import { Coalesced, type Split } from "./coalesce.ts";
-import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
+import {
+  type Context,
+  type Key,
+  type Outcome,
+  outcomeOf,
+  type Strategy,
+} from "./context.ts";
 import {
   gather,
   gatherSeries,
@@ -23,123 +26,70 @@ import type { SpanningStrategy } from "../../../framework/traits.ts";
 import { Retry } from "../errors.ts";
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
 
-/** Runs a statement whose keys are in several shards, in rounds of its own. */
-type Strategy = (
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-) => Promise<Outcome>;
-
 const STRATEGIES: Readonly<Record<SpanningStrategy, Strategy>> = {
   "all or none": writeAllOrNone,
   "first pop": popFirst,
   "gather": gather,
   "list move": moveInLists,
-  "member move": (...all) => moveInSortedSets(...all, true),
+  "member move": moveInSortedSets,
   "series read": gatherSeries,
   "set move": moveInSets,
   "sorted set move": moveInSortedSets,
   "stream read": readStreams,
 };
 
-/** Statements that share a round, since none needs another's reply. */
-class Batch {
-  readonly #pieces: Piece[] = [];
-  readonly #callbacks:
-    ((results: readonly Result[], outcomes: Outcome[]) => void)[] = [];
-
-  get isEmpty(): boolean {
-    return this.#callbacks.length === 0;
-  }
-
-  addWhole(statement: Statement, piece: Piece): void {
-    const at = this.#pieces.push(piece) - 1;
-    this.#callbacks.push((results, outcomes) =>
-      outcomes.push(outcomeOf(statement, results[at]))
-    );
-  }
-
-  addSplit({ pieces, join }: Split): void {
-    const start = this.#pieces.length;
-    for (const piece of pieces) this.#pieces.push(piece);
-    this.#callbacks.push((results, outcomes) => {
-      const replies = pieces.map((_, at) => results[start + at].reply);
-      for (const reply of join(replies)) outcomes.push({ reply });
-    });
-  }
-
-  /** Runs the statements, adds their outcomes, and is empty again. */
-  async run(
-    { transaction }: Context,
-    outcomes: Outcome[],
-    isLast = false,
-  ): Promise<void> {
-    const results = await transaction.run(this.#pieces.splice(0), isLast);
-    for (const take of this.#callbacks.splice(0)) take(results, outcomes);
-  }
-}
-
 /**
- * Runs statements that have keys or concern the whole key space, in order.
+ * Runs statements that have keys or concern the whole key space, in order. Those that need no
+ * other's reply share a round.
  * @param isLast nothing but the commit follows
  */
 export async function execute(
   context: Context,
   statements: readonly Statement[],
-  random: Random,
   isLast = false,
 ): Promise<Outcome[]> {
+  const { facts, transaction, transaction: { map } } = context;
   const outcomes: Outcome[] = [];
-  const batch = new Batch();
-  for (const step of lockedSteps(context, statements)) {
-    if (step instanceof Coalesced) {
-      batch.addSplit(step.split());
-      continue;
-    }
-    const { statement, keys } = step;
-    if (!context.isLocated(keys)) await context.locate(keys);
-    const traits = context.facts.traitsOf(statement);
-    const hasPatterns = sortPatternsOf(traits, statement.args).length > 0;
-    if (
-      keys.length > 0 && !hasPatterns && add(context, batch, statement, keys)
-    ) {
-      continue;
-    }
-    if (!batch.isEmpty) await batch.run(context, outcomes);
-    const strategy = hasPatterns
-      ? sortWithPatterns
-      : STRATEGIES[traits.spanning];
-    outcomes.push(
-      keys.length === 0
-        ? await runEverywhere(context, statement, random)
-        : await strategy(context, statement, keys),
+  const round: Split[] = [];
+  const runRound = async (isEnd: boolean): Promise<void> => {
+    const results = await transaction.run(
+      round.flatMap(({ pieces }) => pieces),
+      isEnd,
     );
-  }
-  if (!batch.isEmpty) await batch.run(context, outcomes, isLast);
-  return outcomes;
-}
-
-/** A statement with its keys, or several that run as one. */
-type Step = Coalesced | { readonly statement: Statement; readonly keys: Key[] };
-
-/** The steps of statements, whose keys the next round locks. */
-function lockedSteps(
-  context: Context,
-  statements: readonly Statement[],
-): Step[] {
-  const steps: Step[] = [];
+    let at = 0;
+    for (const { pieces, join } of round.splice(0)) {
+      for (const one of join(results.slice(at, at += pieces.length))) {
+        outcomes.push(one);
+      }
+    }
+  };
+  // The first round locks the keys of all.
+  const steps: (Coalesced | { statement: Statement; keys: Key[] })[] = [];
   let open: Coalesced | undefined = undefined;
   for (const statement of statements) {
     if (open?.takes(statement)) continue;
-    open = context.transaction.map.hasOpenSlots
-      ? undefined
-      : Coalesced.of(context, statement);
-    steps.push(
-      open ??
-        { statement, keys: context.lockKeys(statement) },
-    );
+    open = map.hasOpenSlots ? undefined : Coalesced.of(context, statement);
+    steps.push(open ?? { statement, keys: context.lockKeys(statement) });
   }
-  return steps;
+  for (const step of steps) {
+    if (step instanceof Coalesced) {
+      round.push(step.split());
+      continue;
+    }
+    const { statement, keys } = step;
+    if (map.hasOpenSlots) await context.locate(keys);
+    const { traits } = facts.entryOf(statement);
+    const hasPatterns = sortPatternsOf(traits, statement.args).length > 0;
+    const split = keys.length > 0 && !hasPatterns &&
+      splitOf(context, statement, keys);
+    if (split && round.push(split)) continue;
+    if (round.length > 0) await runRound(false);
+    const own = hasPatterns ? sortWithPatterns : STRATEGIES[traits.spanning];
+    const strategy = keys.length === 0 ? runEverywhere : own;
+    outcomes.push(await strategy(context, statement, keys));
+  }
+  if (round.length > 0) await runRound(isLast);
+  return outcomes;
 }
 
 /**
@@ -149,47 +99,41 @@ function lockedSteps(
 export async function probe(
   context: Context,
   statement: Statement,
-  random: Random,
 ): Promise<Outcome | undefined> {
   const { transaction } = context;
   const savepoint = transaction.savepoint();
   context.isProbing = true;
-  const [outcome] = await execute(context, [statement], random);
+  const [outcome] = await execute(context, [statement]);
   context.isProbing = false;
   if (!transaction.hasWrites) return outcome;
   transaction.rollBackTo(savepoint);
   return undefined;
 }
 
-/** Adds a statement to the batch; false if it needs rounds of its own. */
-function add(
+/** Undefined if a statement needs rounds of its own. */
+function splitOf(
   context: Context,
-  batch: Batch,
   statement: Statement,
   keys: readonly Key[],
-): boolean {
+): Split | undefined {
+  const { facts } = context;
   const shard = context.shardOf(keys[0]);
-  const isTogether = keys.every((key) => context.shardOf(key) === shard);
   // XREAD's next attempt needs the ID of each stream.
-  const isXread =
-    context.facts.traitsOf(statement).spanning === "stream read" &&
-    !context.facts.mayWrite(statement.name);
-  if (isTogether && !isXread) {
-    batch.addWhole(statement, context.piece(statement, keys));
-    return true;
+  const isXread = facts.entryOf(statement).traits.spanning === "stream read" &&
+    !facts.mayWrite(statement);
+  if (isXread || keys.some((key) => context.shardOf(key) !== shard)) {
+    return Coalesced.of(context, statement)?.split(keys);
   }
-  const split = Coalesced.of(context, statement)?.split(keys);
-  if (split !== undefined) batch.addSplit(split);
-  return split !== undefined;
+  const pieces = [context.piece(statement, keys)];
+  return { pieces, join: ([result]) => [outcomeOf(statement, result)] };
 }
 
 /** KEYS, FLUSHALL and the other commands on the whole key space. */
 async function runEverywhere(
   context: Context,
   statement: Statement,
-  random: Random,
 ): Promise<Outcome> {
-  const { transaction, transaction: { map } } = context;
+  const { facts, random, transaction, transaction: { map } } = context;
   await transaction.lockWhole(context.modeOf(statement));
   // The transaction has one round at a time.
   let turn: Promise<unknown> = Promise.resolve();
@@ -198,11 +142,8 @@ async function runEverywhere(
       typeof word === "string" ? word : fromBytes(word)
     );
     // RANDOMKEY asks for the shards' sizes first, and SCAN for a step.
-    const name = args[0] === statement.args[0]
-      ? statement.name
-      : args[0] === "cluster"
-      ? "cluster|scanstep"
-      : "dbsize";
+    const helper = args[0] === "cluster" ? "cluster|scanstep" : "dbsize";
+    const name = args[0] === statement.args[0] ? statement.name : helper;
     // The target of a migration that has no slots yet is not locked.
     if (typeof slot === "string") throw new Retry(UNSETTLED);
     const command = { statement: { ...statement, name, args }, slots: [] };
@@ -212,8 +153,7 @@ async function runEverywhere(
     turn = reply;
     return reply;
   };
-  const plan = context.facts.traitsOf(statement)
-    .forwarding as FanOutPlan;
+  const plan = facts.entryOf(statement).traits.forwarding as FanOutPlan;
   const command = statement.args.map(toBytes);
   const reply = await fanOut(plan, command, map, { run }, random);
   return { reply: fromBytes(reply) };

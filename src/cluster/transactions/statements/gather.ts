@@ -10,7 +10,7 @@ import { Refusal, TOO_LARGE } from "../errors.ts";
 import type { Result } from "../messages.ts";
 import { DISCARD, QUIET, type Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
-import { type Context, derived, type Key, type Outcome } from "./context.ts";
+import { type Context, derived, type Key, type Strategy } from "./context.ts";
 import { bulkOf, errorReply, isError, lineOf, stringsOf } from "./resp.ts";
 import type { Traits } from "../../../framework/traits.ts";
 
@@ -63,13 +63,19 @@ function exportOf({ name }: Key): string[][] {
   return [["dump", name], ["pexpiretime", name]];
 }
 
-/** The command that makes a key what `exportOf` has found. */
+function refuseError({ reply }: Result): void {
+  if (isError(reply)) throw new Refusal(lineOf(reply));
+}
+
+/** The command that makes a key what `exportOf` has found, as the `at`th of several. */
 function importOf(
   { name }: Key,
-  [dump, expiry]: readonly Result[],
+  results: readonly Result[],
+  at: number,
   deadlineOf: (whenMs: string) => string,
 ): string[] {
-  if (isError(dump.reply)) throw new Refusal(lineOf(dump.reply));
+  const [dump, expiry] = results.slice(2 * at, 2 * at + 2);
+  refuseError(dump);
   const payload = bulkOf(dump.reply);
   if (payload === undefined) return ["del", name];
   const whenMs = expiry.reply[1] === "-"
@@ -94,16 +100,14 @@ function homeOf(context: Context, operands: readonly Operand[]): number {
 }
 
 /** Copies the other shards' keys to one shard, evaluates the statement there, and stores what it wrote. */
-export async function gather(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const gather: Strategy = async (context, statement, keys) => {
   const { transaction } = context;
   const operands = operandsOf(keys);
   const ask = (key: Key) => (args: readonly string[]): Piece =>
     context.on(statement, key, args, QUIET);
-  const flagged = context.facts.traitsOf(statement).copiesBlessing ? keys : [];
+  const flagged = context.facts.entryOf(statement).traits.copiesBlessing
+    ? keys
+    : [];
   const found = await transaction.run([
     // MEMORY USAGE also finds a key that has expired.
     ...operands.flatMap(({ key }) =>
@@ -112,9 +116,9 @@ export async function gather(
     ...flagged.map((key) => ask(key)(["bless", "get", key.name])),
   ]);
   operands.forEach((operand, at) => {
-    const [exists, { reply }] = found.slice(2 * at, 2 * at + 2);
-    if (isError(reply)) throw new Refusal(lineOf(reply));
-    if (exists.reply !== ":0\r\n") operand.bytes = Number(lineOf(reply));
+    const [exists, usage] = found.slice(2 * at, 2 * at + 2);
+    refuseError(usage);
+    if (exists.reply !== ":0\r\n") operand.bytes = Number(lineOf(usage.reply));
   });
   const [isBlessed, wasBlessed] = found.slice(2 * operands.length)
     .map(({ reply }) => reply.startsWith("*1"));
@@ -138,22 +142,13 @@ export async function gather(
   const evaluate = (key: Key, args: readonly string[]): Piece =>
     atHome(derived({ db: key.db, flags: statement.flags }, args, EVALUATED));
   const deadlines = new PlaceholderDeadlines();
-  const before = [
-    ...copied.map(({ key }, at) =>
-      evaluate(
-        key,
-        importOf(key, copies.slice(2 * at, 2 * at + 2), deadlines.replace),
-      )
-    ),
-    ...guests.filter(({ isRead, bytes }) => !(isRead && bytes))
-      .map(({ key, bytes }) =>
-        evaluate(
-          key,
-          bytes ? ["set", key.name, PLACEHOLDER] : ["del", key.name],
-        )
-      ),
-  ];
-  const written = context.facts.mayWrite(statement.name)
+  const importCopy = ({ key }: Operand, at: number): Piece =>
+    evaluate(key, importOf(key, copies, at, deadlines.replace));
+  const standIn = ({ key, key: { name }, bytes }: Operand): Piece =>
+    evaluate(key, bytes ? ["set", name, PLACEHOLDER] : ["del", name]);
+  const others = guests.filter(({ isRead, bytes }) => !(isRead && bytes));
+  const before = [...copied.map(importCopy), ...others.map(standIn)];
+  const written = context.facts.mayWrite(statement)
     ? operands.filter(({ isWritten }) => isWritten)
     : [];
   const results = await transaction.run([
@@ -163,34 +158,22 @@ export async function gather(
       exportOf(key).map((args) => evaluate(key, args))
     ),
   ]);
-  const failure = results.slice(0, before.length).find((one) =>
-    isError(one.reply)
-  );
-  if (failure !== undefined) throw new Refusal(lineOf(failure.reply));
+  results.slice(0, before.length).forEach(refuseError);
   const [{ reply, hasEffects }, ...values] = results.slice(before.length);
   if (!hasEffects || isError(reply)) return { reply };
 
   const stored = await transaction.run(written.flatMap(({ key }, at) => {
-    const args = importOf(
-      key,
-      values.slice(2 * at, 2 * at + 2),
-      deadlines.original,
-    );
+    const args = importOf(key, values, at, deadlines.original);
     return isPlaceholder(args) ? [] : [ask(key)(args)];
   }));
-  const refused = stored.find((one) => isError(one.reply));
-  if (refused !== undefined) throw new Refusal(lineOf(refused.reply));
+  stored.forEach(refuseError);
   if (isBlessed !== wasBlessed) {
-    const args = [
-      "bless",
-      isBlessed ? "set" : "clear",
-      keys[1].name,
-      "no-evict",
-    ];
+    const verb = isBlessed ? "set" : "clear";
+    const args = ["bless", verb, keys[1].name, "no-evict"];
     await transaction.run([ask(keys[1])(args)]);
   }
   return { reply };
-}
+};
 
 /** A short string's payload is its type, its length and its bytes. */
 function isPlaceholder([, , , payload]: readonly string[]): boolean {
@@ -233,47 +216,34 @@ export function sortLookupsOf(
 }
 
 /** SORT, with the keys that its patterns make of the elements. */
-export async function sortWithPatterns(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const sortWithPatterns: Strategy = async (context, statement, keys) => {
   const { transaction, facts } = context;
-  const [{ reply }] = await transaction.run([
-    context.on(
-      statement,
-      keys[0],
-      ["sort_ro", keys[0].name, "by", "nosort"],
-      QUIET,
-    ),
-  ]);
+  const list = ["sort_ro", keys[0].name, "by", "nosort"];
+  const piece = context.on(statement, keys[0], list, QUIET);
+  const [{ reply }] = await transaction.run([piece]);
   const elements = isError(reply) ? [] : stringsOf(reply);
-  const reached = sortPatternsOf(
-    context.facts.traitsOf(statement),
-    statement.args,
-  ).flatMap(([, pattern]) => {
-    const star = pattern.indexOf("*");
-    if (star < 0) return [];
-    const arrow = pattern.indexOf("->", star + 1);
-    const end = arrow >= 0 && arrow + 2 < pattern.length ? arrow : undefined;
-    return elements.map((element): Key => {
-      const name = pattern.slice(0, star) + element +
-        pattern.slice(star + 1, end);
-      const slot = facts.slotOf(name);
-      transaction.lock(slot, "shared");
-      return { name, db: statement.db, slot, index: 0, flags: ["RO"] };
-    });
-  });
+  const { traits } = facts.entryOf(statement);
+  const reached = sortPatternsOf(traits, statement.args).flatMap(
+    ([, pattern]) => {
+      const star = pattern.indexOf("*");
+      if (star < 0) return [];
+      const arrow = pattern.indexOf("->", star + 1);
+      const end = arrow >= 0 && arrow + 2 < pattern.length ? arrow : undefined;
+      return elements.map((element): Key => {
+        const name = pattern.slice(0, star) + element +
+          pattern.slice(star + 1, end);
+        const slot = facts.core.slotOf(name);
+        transaction.lock(slot, "shared");
+        return { name, db: statement.db, slot, index: 0, flags: ["RO"] };
+      });
+    },
+  );
   await context.locate(reached);
   return await gather(context, statement, [...keys, ...reached]);
-}
+};
 
 /** TS.NRANGE and TS.NREVRANGE. The open bucket of a compaction is in its source, which is not copied. */
-export function gatherSeries(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const gatherSeries: Strategy = (context, statement, keys) => {
   const options = statement.args.slice(keys.at(-1)!.index + 1);
   if (!options.some((word) => lowerCase(word) === "latest")) {
     return gather(context, statement, keys);
@@ -281,4 +251,4 @@ export function gatherSeries(
   return Promise.resolve({
     reply: errorReply("CROSSSLOT LATEST needs all series in one shard"),
   });
-}
+};

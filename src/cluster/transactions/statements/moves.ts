@@ -5,14 +5,15 @@
  */
 
 import { lowerCase } from "../../../base/byte_string.ts";
+import { WRONG_TYPE } from "../../../framework/errors.ts";
 import { DISCARD, QUIET, type Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import {
   type Context,
-  derived,
   type Key,
   type Outcome,
   outcomeOf,
+  type Strategy,
 } from "./context.ts";
 import {
   bulkOf,
@@ -25,27 +26,32 @@ import {
 
 const EVALUATED = DISCARD | QUIET;
 
+const WRONG: Outcome = { reply: errorReply(WRONG_TYPE) };
+
+type Words = readonly string[];
+
 /** A move's evaluation in the source's shard. */
 interface Evaluation {
   readonly outcome: Outcome;
   /** Whether it may move something: it has no error, and its source exists. */
   readonly isPossible: boolean;
-  readonly destinationType: string;
   /** The replies of the commands that looked at the result. */
   readonly seen: readonly string[];
+  /** Runs the two halves of the move, if there are any, unless the destination has another type. */
+  finish(type: string, removal?: Words, addition?: Words): Promise<Outcome>;
 }
 
 async function evaluate(
   context: Context,
   statement: Statement,
   [source, destination]: readonly Key[],
-  before: readonly (readonly string[])[],
-  after: readonly (readonly string[])[],
+  after: readonly Words[] = [],
+  before: readonly Words[] = [],
 ): Promise<Evaluation> {
-  const here = (args: readonly string[]): Piece =>
-    context.piece(derived(statement, args, EVALUATED), [source]);
+  const here = (args: Words): Piece =>
+    context.on(statement, source, args, EVALUATED);
   const flags = statement.flags | EVALUATED;
-  const [type, exists, , ...rest] = await context.transaction.run([
+  const [found, exists, , ...rest] = await context.transaction.run([
     context.on(statement, destination, ["type", destination.name], QUIET),
     here(["exists", source.name]),
     // A migration may have left a hidden key of this name.
@@ -55,121 +61,73 @@ async function evaluate(
     ...after.map(here),
   ]);
   const [result, ...seen] = rest.slice(before.length);
+  const outcome = outcomeOf(statement, result);
   return {
-    outcome: outcomeOf(statement, result),
+    outcome,
     isPossible: exists.reply === ":1\r\n" && !isError(result.reply),
-    destinationType: lineOf(type.reply),
     seen: seen.map(({ reply }) => reply),
+    finish: async (type, removal, addition) => {
+      if (!["none", type].includes(lineOf(found.reply))) return WRONG;
+      if (removal === undefined) return outcome;
+      await context.transaction.run([
+        context.on(statement, destination, addition!),
+        context.on(statement, source, removal),
+      ]);
+      return outcome;
+    },
   };
 }
 
-function fits({ destinationType }: Evaluation, type: string): boolean {
-  return destinationType === "none" || destinationType === type;
-}
-
-const WRONG: Outcome = {
-  reply: errorReply(
-    "WRONGTYPE Operation against a key holding the wrong kind of value",
-  ),
-};
-
-/** Runs the two halves of a move. */
-async function apply(
-  context: Context,
-  statement: Statement,
-  [source, destination]: readonly Key[],
-  removal: readonly string[],
-  addition: readonly string[],
-): Promise<void> {
-  await context.transaction.run([
-    context.on(statement, destination, addition),
-    context.on(statement, source, removal),
-  ]);
-}
-
 /** LMOVE, LMOVEM, RPOPLPUSH and their blocking forms. */
-export async function moveInLists(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const moveInLists: Strategy = async (context, statement, keys) => {
   const [{ name: source }, { name: destination }] = keys;
-  const evaluation = await evaluate(
-    context,
-    statement,
-    keys,
-    [],
-    [["lrange", destination, "0", "-1"]],
-  );
-  const moved = stringsOf(evaluation.seen[0]);
-  if (moved.length === 0) return evaluation.outcome;
-  if (!fits(evaluation, "list")) return WRONG;
+  const look = ["lrange", destination, "0", "-1"];
+  const move = await evaluate(context, statement, keys, [look]);
+  const moved = stringsOf(move.seen[0]);
+  if (moved.length === 0) return move.outcome;
   // RPOPLPUSH and its blocking form do not name the two ends.
   const [from, to] = statement.args.length < 5
     ? ["right", "left"]
     : statement.args.slice(3, 5).map((word) => lowerCase(word));
-  await apply(
-    context,
-    statement,
-    keys,
+  return await move.finish(
+    "list",
     [from.startsWith("left") ? "lpop" : "rpop", source, String(moved.length)],
     to.startsWith("left")
       ? ["lpush", destination, ...moved.reverse()]
       : ["rpush", destination, ...moved],
   );
-  return evaluation.outcome;
-}
+};
 
 /** SMOVE */
-export async function moveInSets(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const moveInSets: Strategy = async (context, statement, keys) => {
   const [, source, destination, member] = statement.args;
-  const evaluation = await evaluate(context, statement, keys, [], []);
-  if (!evaluation.isPossible) return evaluation.outcome;
-  if (!fits(evaluation, "set")) return WRONG;
-  if (evaluation.outcome.reply === ":1\r\n") {
-    const removal = ["srem", source, member];
-    await apply(context, statement, keys, removal, [
-      "sadd",
-      destination,
-      member,
-    ]);
-  }
-  return evaluation.outcome;
-}
-
-/** ZMOVE and BZMOVE, or ZMOVEMEMBER if the members are named. */
-export async function moveInSortedSets(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-  isNamed = false,
-): Promise<Outcome> {
-  const [{ name: source }, { name: destination }] = keys;
-
-  // Options among them do no harm: they are at most members that stay where they are.
-  const named = statement.args.slice(3);
-  const scores = ["zmscore", source, ...named];
-  const evaluation = await evaluate(
+  const { finish, isPossible, outcome } = await evaluate(
     context,
     statement,
     keys,
-    isNamed ? await seedOf(context, statement, keys[1], named) : [],
-    [
-      ["zrange", destination, "0", "-1", "withscores"],
-      ...isNamed ? [scores] : [],
-    ],
   );
-  if (!evaluation.isPossible) return evaluation.outcome;
-  if (!fits(evaluation, "zset")) return WRONG;
-  const [contents, left] = evaluation.seen;
+  if (!isPossible) return outcome;
+  if (outcome.reply !== ":1\r\n") return await finish("set");
+  const removal = ["srem", source, member];
+  return await finish("set", removal, ["sadd", destination, member]);
+};
+
+/** ZMOVE and BZMOVE, or ZMOVEMEMBER, which names the members. */
+export const moveInSortedSets: Strategy = async (context, statement, keys) => {
+  const [{ name: source }, { name: destination }] = keys;
+  const { spanning } = context.facts.entryOf(statement).traits;
+  const isNamed = spanning === "member move";
+  // Options among them do no harm: they are at most members that stay where they are.
+  const named = statement.args.slice(3);
+  const looks = [["zrange", destination, "0", "-1", "withscores"]];
+  if (isNamed) looks.push(["zmscore", source, ...named]);
+  const seed = isNamed ? await seedOf(context, statement, keys[1], named) : [];
+  const move = await evaluate(context, statement, keys, looks, seed);
+  if (!move.isPossible) return move.outcome;
+  const [contents, left] = move.seen;
+  const scores = isNamed ? elementsOf(left) : [];
   const stayed = new Set(
-    isNamed
-      ? elementsOf(left).flatMap((one, at) => bulkOf(one) ? [named[at]] : [])
-      : [],
+    named.filter((_, at) => scores[at] && bulkOf(scores[at])),
   );
   const words = stringsOf(contents);
   const removal = ["zrem", source];
@@ -179,13 +137,12 @@ export async function moveInSortedSets(
     removal.push(words[at]);
     addition.push(words[at + 1], words[at]);
   }
-  if (removal.length === 2) return evaluation.outcome;
+  if (removal.length === 2) return await move.finish("zset");
   // A move from one end is notified as a pop.
   const end = /^(min|max)/.exec(lowerCase(named[0]))?.[0];
   const pop = end && [`zpop${end}`, source, String(removal.length - 2)];
-  await apply(context, statement, keys, pop || removal, addition);
-  return evaluation.outcome;
-}
+  return await move.finish("zset", pop || removal, addition);
+};
 
 /** The commands that give the temporary destination the named members of the real one. */
 async function seedOf(
@@ -194,13 +151,9 @@ async function seedOf(
   destination: Key,
   members: readonly string[],
 ): Promise<string[][]> {
-  const [{ reply }] = await context.transaction.run([
-    context.on(statement, destination, [
-      "zmscore",
-      destination.name,
-      ...members,
-    ], QUIET),
-  ]);
+  const args = ["zmscore", destination.name, ...members];
+  const piece = context.on(statement, destination, args, QUIET);
+  const [{ reply }] = await context.transaction.run([piece]);
   if (isError(reply)) return [];
   const pairs = elementsOf(reply).flatMap((element, at) => {
     const score = bulkOf(element);

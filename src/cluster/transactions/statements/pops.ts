@@ -1,7 +1,7 @@
 /** Commands that read from the first of several keys that has something, or from all streams. */
 
 import { MAY_BLOCK, type Statement } from "../statement.ts";
-import { type Context, type Key, type Outcome, outcomeOf } from "./context.ts";
+import { type Context, type Key, outcomeOf, type Strategy } from "./context.ts";
 import { bodyOf, isError, isNull } from "./resp.ts";
 import { piecesOf } from "./split.ts";
 import { entriesWithinBudget } from "./stream_budget.ts";
@@ -13,16 +13,16 @@ import { entriesWithinBudget } from "./stream_budget.ts";
 export async function narrowed(
   context: Context,
   statement: Statement,
-  keysOfTurn: () => readonly string[],
+  waiter: { useTurn(): readonly string[] },
 ): Promise<Statement> {
   const { facts, transaction } = context;
-  const { spanning } = facts.traitsOf(statement);
-  const isStream = spanning === "stream read" && facts.mayWrite(statement.name);
+  const { spanning } = facts.entryOf(statement).traits;
+  const isStream = spanning === "stream read" && facts.mayWrite(statement);
   const keys = context.lockKeys(statement);
   const hasChoice = keys.length > 1 && (isStream || spanning === "first pop");
   // A transaction that has filled several keys has woken it for all once it has the locks.
   if (hasChoice) await transaction.run([]);
-  const names = keysOfTurn();
+  const names = waiter.useTurn();
   const others = keys.filter(({ name }) => !names.includes(name));
   if (!hasChoice || others.length % keys.length === 0) return statement;
   const dropped = new Set(
@@ -38,11 +38,7 @@ export async function narrowed(
 }
 
 /** BLPOP, LMPOP, BZPOPMIN and related commands. An existing key has an element, or the wrong type. */
-export async function popFirst(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const popFirst: Strategy = async (context, statement, keys) => {
   const { transaction } = context;
   if (keys.at(-1)!.index === statement.args.length - 1) {
     // It lacks its last argument, and its handler says so before it reads a key.
@@ -60,14 +56,10 @@ export async function popFirst(
     piecesOf(context, statement, groups, 1, keys),
   );
   return outcomeOf(statement, result);
-}
+};
 
 /** XREAD and XREADGROUP: each stream is read by itself, and an error undoes the others. */
-export async function readStreams(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const readStreams: Strategy = async (context, statement, keys) => {
   const { transaction } = context;
   const { args } = statement;
   const options = args.slice(0, keys[0].index);
@@ -99,18 +91,12 @@ export async function readStreams(
     ...waits.map(({ lastArgument }) => lastArgument),
   ];
   const againMs = waits.reduce(
-    (least, { againMs = Infinity }) => Math.min(least, againMs),
+    (least, one) => Math.min(least, one.againMs ?? Infinity),
     Infinity,
   );
-  return {
-    reply: replies[0],
-    wait: {
-      timeoutMs: waits[0].timeoutMs,
-      againMs,
-      statement: { ...statement, args: fixed },
-    },
-  };
-}
+  const next = { ...statement, args: fixed };
+  return { reply: replies[0], wait: { ...waits[0], againMs, statement: next } };
+};
 
 /** The replies about single streams as one; undefined if all are null. */
 function joinStreams(replies: readonly string[]): string | undefined {
@@ -131,9 +117,9 @@ async function readAgain(
   counts: readonly number[],
 ): Promise<string> {
   const { transaction } = context;
-  const { args, flags, name } = statement;
+  const { args, flags } = statement;
   const options = args.slice(0, keys[0].index - 1);
-  const read = context.facts.mayWrite(name)
+  const read = context.facts.mayWrite(statement)
     ? keys
     : keys.slice(0, counts.length);
   const savepoint = transaction.savepoint();

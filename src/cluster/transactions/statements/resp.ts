@@ -1,9 +1,7 @@
 /** Complete replies of participants, as byte strings. */
 
 import { assert } from "../../../base/assert.ts";
-import { latin1FromBytes } from "../../../base/latin1.ts";
 import { BULK, CR, LINE_END_BYTES, ZERO } from "../../../base/resp/encoder.ts";
-import { CommandParser, LENIENT } from "../../../base/resp/commands.ts";
 
 export const OK = "+OK\r\n";
 
@@ -21,10 +19,6 @@ export function errorReply(text: string): string {
 
 export function nullArrayReply(protocol: number): string {
   return protocol === 3 ? "_\r\n" : "*-1\r\n";
-}
-
-export function integerReply(value: number): string {
-  return `:${value}\r\n`;
 }
 
 /** The rest of the first line: a status, an error, a number or a length. */
@@ -71,23 +65,4 @@ export function elementEnd(reply: string, start: number): number {
 /** The strings of an array without nulls. */
 export function stringsOf(reply: string): string[] {
   return elementsOf(reply).map((element) => bulkOf(element)!);
-}
-
-/** The arguments of each command of a valid RESP stream. */
-export function readCommands(bytes: Uint8Array): string[][] {
-  const text = latin1FromBytes(bytes);
-  const parser = new CommandParser(LENIENT);
-  const { spans } = parser;
-  const commands: string[][] = [];
-  while (parser.end < bytes.length) {
-    if (!parser.parse(bytes, parser.end, bytes.length)) {
-      assert.fail("a forwarded command is not RESP");
-    }
-    const args: string[] = [];
-    for (let at = 0; at < 2 * parser.count; at += 2) {
-      args.push(text.slice(spans[at], spans[at] + spans[at + 1]));
-    }
-    commands.push(args);
-  }
-  return commands;
 }

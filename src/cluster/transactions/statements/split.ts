@@ -2,7 +2,7 @@
 
 import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
-import type { Context, Key, Outcome } from "./context.ts";
+import type { Context, Key, Strategy } from "./context.ts";
 import { gather } from "./gather.ts";
 import { isError } from "./resp.ts";
 
@@ -33,13 +33,9 @@ export function piecesOf(
 }
 
 /** MSETNX, MSETEX and JSON.MSET, which write all their keys or none. */
-export async function writeAllOrNone(
-  context: Context,
-  statement: Statement,
-  keys: readonly Key[],
-): Promise<Outcome> {
+export const writeAllOrNone: Strategy = async (context, statement, keys) => {
   const { transaction } = context;
-  const size = context.facts.traitsOf(statement).argumentsPerKey || 2;
+  const size = context.facts.entryOf(statement).traits.argumentsPerKey || 2;
   // Only the whole command can report that its last key lacks a value.
   if (keys.at(-1)!.index + size > statement.args.length) {
     return await gather(context, statement, keys);
@@ -57,4 +53,4 @@ export async function writeAllOrNone(
   return new Set(replies.filter(isError)).size > 1
     ? await gather(context, statement, keys)
     : { reply: refusal };
-}
+};
