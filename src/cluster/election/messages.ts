@@ -136,8 +136,6 @@ export interface Offer {
 export interface HandOver {
   readonly kind: "hand-over";
   readonly timeoutMs: number;
-  /** A leader of 0.6.0 drops the record's `recovery` without it. */
-  readonly readsRecovery?: true;
   /** It will not wait for a command that is under way. */
   readonly isForced?: true;
 }

@@ -347,7 +347,6 @@ export class ReplicaRole {
     this.#state.send(node, {
       kind: "hand-over",
       timeoutMs,
-      readsRecovery: true,
       ...request.mode !== "hand-over" && { isForced: true },
     });
   }

@@ -3,7 +3,8 @@
  * the commands of which shard. It does not change; another takes its place.
  */
 
-import { type Division, NOBODY } from "./plan.ts";
+/** No shard. */
+export const NOBODY = -1;
 
 /** A shard of a cluster. */
 export interface MappedShard {
@@ -39,76 +40,54 @@ export interface MapSources {
 }
 
 /** Maps slots to shards, and shards to their leaders. */
-export class ClusterMap implements Division {
+export class ClusterMap {
+  /** The shard that this node leads, or NOBODY. */
   readonly own: number;
   readonly shardCount: number;
   /** Slots that some shard has. */
   readonly slotCount: number;
+  /** No other node has slots. */
   readonly isAlone: boolean;
   readonly hasOpenSlots: boolean;
-  readonly #shards: readonly MappedShard[];
-  readonly #owners: Int16Array;
-  readonly #places: readonly ShardPlace[];
-  readonly #nodes: ReadonlySet<string>;
+  readonly places: readonly ShardPlace[];
+  /** The nodes that run commands, and all of them. */
+  readonly leaders: readonly string[];
+  readonly nodes: ReadonlySet<string>;
 
   constructor(readonly sources: MapSources) {
     const { self, shards, owners, gone, targets } = sources;
     this.hasOpenSlots = targets.size > 0;
-    this.#shards = shards;
-    this.#owners = owners;
+    this.leaders = shards.flatMap(({ leader }) => leader ?? []);
     this.own = shards.findIndex(({ leader }) => leader === self);
-    this.#places = shards.flatMap(({ id, leader = "" }, index) => {
+    this.places = shards.flatMap(({ id, leader = "" }, index) => {
       const slot = owners.indexOf(index);
       const distance = leader === self ? 0 : gone.has(leader) ? 2 : 1;
       return slot < 0 ? [] : [{ id, slot, distance }];
     });
-    this.shardCount = this.#places.length;
+    this.shardCount = this.places.length;
     this.slotCount = owners.filter((owner) => owner !== NOBODY).length;
-    this.isAlone = this.#places.every(({ distance }) => distance === 0);
-    this.#nodes = new Set(shards.flatMap(({ nodes }) => nodes));
+    this.isAlone = this.places.every(({ distance }) => distance === 0);
+    this.nodes = new Set(shards.flatMap(({ nodes }) => nodes));
   }
 
   ownerOf(slot: number): number {
-    return this.#owners[slot];
+    return this.sources.owners[slot];
   }
 
   /** The node that runs the commands for a slot, if there is one. */
   leaderOf(slot: number): string | undefined {
-    const owner = this.#owners[slot];
-    return owner === NOBODY ? undefined : this.#shards[owner].leader;
+    const owner = this.sources.owners[slot];
+    return owner === NOBODY ? undefined : this.sources.shards[owner].leader;
   }
 
   /** The shard to which a slot is moving key by key, or NOBODY. */
   targetOf(slot: number): number {
-    return this.hasOpenSlots
-      ? this.sources.targets.get(slot) ?? NOBODY
-      : NOBODY;
+    if (!this.hasOpenSlots) return NOBODY;
+    return this.sources.targets.get(slot) ?? NOBODY;
   }
 
   leaderOfShard(shard: number): string | undefined {
-    return this.#shards[shard].leader;
-  }
-
-  has(node: string): boolean {
-    return this.#nodes.has(node);
-  }
-
-  /** Whether a node has been missing for long: nobody waits for it. */
-  isGone(node: string): boolean {
-    return this.sources.gone.has(node);
-  }
-
-  isInSync(node: string): boolean {
-    return this.sources.inSync.has(node);
-  }
-
-  /** Nodes that run commands. */
-  leaders(): readonly string[] {
-    return this.#shards.flatMap(({ leader }) => leader ?? []);
-  }
-
-  shards(): readonly ShardPlace[] {
-    return this.#places;
+    return this.sources.shards[shard].leader;
   }
 
   /** The way to a slot's owner, or to where the slot is moving; undefined without an owner. */
@@ -116,13 +95,13 @@ export class ClusterMap implements Division {
     if (this.ownerOf(slot) === NOBODY) return undefined;
     const target = isTarget ? this.targetOf(slot) : NOBODY;
     if (target === NOBODY) return slot;
-    const { id, leader } = this.#shards[target];
-    return this.#places.find((place) => place.id === id)?.slot ?? leader;
+    const { id, leader } = this.sources.shards[target];
+    return this.places.find((place) => place.id === id)?.slot ?? leader;
   }
 
   /** Nodes that lead no shard with slots. */
   replicas(): readonly string[] {
-    const leaders = this.#places.map(({ slot }) => this.leaderOf(slot));
-    return [...this.#nodes].filter((node) => !leaders.includes(node));
+    const leaders = this.places.map(({ slot }) => this.leaderOf(slot));
+    return [...this.nodes].filter((node) => !leaders.includes(node));
   }
 }

@@ -33,11 +33,10 @@ export class CopyBudget {
   /** The copies that have been released since the last collection. */
   #garbageBytes = 0;
 
-  readonly transient: TransientMemory;
-
-  constructor(readonly server: Pick<Services, "process" | "transient">) {
-    this.transient = server.transient;
-  }
+  constructor(
+    readonly transient: TransientMemory,
+    readonly process: Services["process"],
+  ) {}
 
   /** V8 would let the copies pile up to several times the budget. */
   release(copiedBytes: number): void {
@@ -45,7 +44,7 @@ export class CopyBudget {
     this.#garbageBytes += copiedBytes;
     if (this.#garbageBytes < this.transient.bytesMax) return;
     this.#garbageBytes = 0;
-    this.server.process.collectGarbage();
+    this.process.collectGarbage();
   }
 
   /** Whether the rest of the node, such as replies that clients have yet to read, takes all memory. */

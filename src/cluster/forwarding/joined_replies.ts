@@ -8,10 +8,8 @@ import type { Joining } from "../../framework/forwarding_policy.ts";
 /** The number that a reply is. */
 export function numberOf(reply: Uint8Array): number {
   const text = fromBytes(reply);
-  if (!/^:-?\d+\r\n$/.test(text)) {
-    throw new ReplyError("expected an integer reply");
-  }
-  return Number(text.slice(1, -2));
+  if (/^:-?\d+\r\n$/.test(text)) return Number(text.slice(1, -2));
+  throw new ReplyError("expected an integer reply");
 }
 
 /** The elements of a reply that must be an array. */
@@ -61,11 +59,8 @@ export function join(
       return arrayOf(replies.flatMap(elements));
     case "least of each": {
       const columns = replies.map((reply) => elements(reply).map(numberOf));
-      return arrayOf(
-        columns[0].map((_, at) =>
-          integer(Math.min(...columns.map((column) => column[at])))
-        ),
-      );
+      const least = (at: number) => Math.min(...columns.map((one) => one[at]));
+      return arrayOf(columns[0].map((_, at) => integer(least(at))));
     }
   }
 }

@@ -20,19 +20,21 @@ import { ReplyScanner } from "../../base/resp/replies.ts";
 import { ClientTiming } from "../transactions/gathering.ts";
 import type { ClusterMap } from "./cluster_map.ts";
 import { errorReply } from "./joined_replies.ts";
-import { UNSERVED } from "./plan.ts";
 import type { ByteRange, ClientIdentity, WaitRest } from "./session.ts";
 import type { Sessions } from "./sessions.ts";
 import { Part, type PartEnd, type PartOwner, Share } from "./share.ts";
-import { RETRY_TIMEOUT_MS, UNREACHABLE, UNSETTLED } from "./unavailable.ts";
+import {
+  RETRY_TIMEOUT_MS,
+  UNREACHABLE,
+  UNSERVED,
+  UNSETTLED,
+} from "./unavailable.ts";
 import { Watches } from "./watches.ts";
-
-/** Takes a reply or a part of it, which is valid during the call. */
-export type ReplySink = (bytes: Uint8Array, isComplete: boolean) => void;
 
 /** What there is to know about a request that is not plain. */
 export interface Details {
-  readonly sink: ReplySink;
+  /** Takes its reply or a part of it, which is valid during the call. */
+  sink(bytes: Uint8Array, isComplete: boolean): void;
   /** Other slots of its keys, which have to be in the same shard. */
   readonly others?: Iterable<number>;
   /** Replies that it gets, if it is several commands; all but the last are for nobody. */
@@ -103,14 +105,14 @@ export interface PipelineOwner {
 }
 
 /** What has been tried for the first request. */
-interface Search {
+class Search {
   /** The node that it was sent on to. */
-  node: string | undefined;
-  isAsking: boolean;
-  redirectionCount: number;
-  /** Since when nobody could be found for it. */
-  sinceMs: number | undefined;
-  retryMs: number;
+  node: string | undefined = undefined;
+  isAsking = false;
+  redirectionCount = 0;
+
+  /** @param sinceMs since when nobody could be found for it */
+  constructor(readonly sinceMs?: number, readonly retryMs = RETRY_MS_MIN) {}
 }
 
 const RETRY_MS_MIN = 5;
@@ -228,7 +230,7 @@ export class Pipeline implements PartOwner {
     if (this.#next > 0) this.#requests = this.#requests.slice(this.#next);
     this.#next = 0;
     const [first] = this.#requests;
-    const { others = [], watch } = first.details ?? NO_DETAILS;
+    const { others = [], watch } = first.details ?? {};
     const planned = this.#nodeOf(first);
     const node = this.#search?.node ?? planned;
     if (typeof watch === "object" && !this.watches.has(node)) {
@@ -388,8 +390,9 @@ export class Pipeline implements PartOwner {
     if (end.how === "refused") this.#redirect(first, end.text, end.rest);
     else if (isLost) this.#delay(this.#pause(UNREACHABLE));
     else if (end.how === "unreachable") {
-      const pause = () => this.#pause(UNREACHABLE, map().isGone(part.node));
-      this.#delay(sessions.reach(part.node).catch(pause));
+      const isGone = (): boolean => map().sources.gone.has(part.node);
+      const reached = sessions.links.reach(part.node);
+      this.#delay(reached.catch(() => this.#pause(UNREACHABLE, isGone())));
     }
   }
 
@@ -408,9 +411,9 @@ export class Pipeline implements PartOwner {
     if (word === "TRYAGAIN" && first.details?.whenApart !== undefined) {
       return this.#delay(this.#runApart(text));
     }
-    const search = this.#search ??= newSearch();
+    const search = this.#search ??= new Search();
     const isRedirected = word === "MOVED" || word === "ASK";
-    const isKnown = isRedirected && map().has(node);
+    const isKnown = isRedirected && map().nodes.has(node);
     if (!isKnown || ++search.redirectionCount > REDIRECTIONS_MAX) {
       return this.#delay(this.#pause(isRedirected ? UNSETTLED : text));
     }
@@ -421,13 +424,12 @@ export class Pipeline implements PartOwner {
   /** Resolves when it is time to look again who runs the first request, or to its error. */
   async #pause(text: string, isInVain = false): Promise<Uint8Array | void> {
     const nowMs = this.upstream.clock.monotonicMs();
-    const { sinceMs = nowMs, retryMs } = this.#search ?? newSearch();
+    const { sinceMs = nowMs, retryMs } = this.#search ?? new Search();
     if (this.isClosed) return;
     if (isInVain || nowMs - sinceMs > RETRY_TIMEOUT_MS) {
       return this.#refusal(text);
     }
-    const nextMs = Math.min(2 * retryMs, RETRY_MS_MAX);
-    this.#search = { ...newSearch(), sinceMs, retryMs: nextMs };
+    this.#search = new Search(sinceMs, Math.min(2 * retryMs, RETRY_MS_MAX));
     await new Promise((resolve) => this.#timer = setTimeout(resolve, retryMs));
   }
 
@@ -464,18 +466,6 @@ export class Pipeline implements PartOwner {
     this.close();
     this.owner.onLost();
   }
-}
-
-const NO_DETAILS: Partial<Details> = {};
-
-function newSearch(): Search {
-  return {
-    node: undefined,
-    isAsking: false,
-    redirectionCount: 0,
-    sinceMs: undefined,
-    retryMs: RETRY_MS_MIN,
-  };
 }
 
 /** Takes requests out of their wave. They have no place in a scatter or a joined share again. */

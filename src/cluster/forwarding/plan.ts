@@ -5,6 +5,8 @@
 
 import type { Policy } from "../../framework/forwarding_policy.ts";
 import type { Traits } from "../../framework/traits.ts";
+import { type ClusterMap, NOBODY } from "./cluster_map.ts";
+import { UNSERVED } from "./unavailable.ts";
 
 /** A command with its arguments; 0 is its name. */
 export interface Request {
@@ -21,21 +23,8 @@ export interface Request {
   text(index: number): string;
 }
 
-/** Division of the slots among the shards, which have numbers from 0 on. */
-export interface Division {
-  /** Number of the shard that has a slot, or NOBODY. */
-  ownerOf(slot: number): number;
-  readonly shardCount: number;
-  /** The shard that this node leads, or NOBODY. */
-  readonly own: number;
-  /** No other node has slots. */
-  readonly isAlone: boolean;
-}
-
-/** No shard. */
-export const NOBODY = -1;
-
-type Groups = Extract<Policy, { readonly kind: "groups" }>;
+/** The policy of MGET, MSET and the like. */
+export type Groups = Extract<Policy, { readonly kind: "groups" }>;
 
 /** The plan for a keyless command that concerns all shards (fan_out.ts). */
 export type FanOutPlan = Extract<
@@ -61,62 +50,54 @@ export type Plan =
 
 const HERE: Plan = { kind: "here" };
 export const SPANNING: Plan = { kind: "spanning" };
-/** Error for a slot that nobody has. */
-export const UNSERVED = "CLUSTERDOWN Hash slot not served";
 const REFUSED: Plan = { kind: "refused", text: UNSERVED };
 
+const CROSS_SHARD = "CROSSSLOT Keys in request don't hash to the same shard";
 /** Longest name of a key in an error. */
 const SHOWN_BYTES_MAX = 64;
 
 /** A key as an error shows it. */
 function shown(key: string): string {
   const cut = key.slice(0, SHOWN_BYTES_MAX).replace(/[^\x20-\x7e]/g, "?");
-  return cut.length < key.length ? `'${cut}…'` : `'${cut}'`;
+  return cut.length < key.length ? `'${cut}...'` : `'${cut}'`;
 }
 
-function crossSlot(one: string, other: string): string {
-  // Errors are byte strings.
-  const keys = `${shown(one)} and ${shown(other)}`.replaceAll("…", "...");
-  return `CROSSSLOT Keys in request don't hash to the same shard: ${keys}`;
-}
-
-export function plan(request: Request, division: Division): Plan {
+export function plan(request: Request, map: ClusterMap): Plan {
   const policy = request.traits.forwarding;
-  if (policy === undefined) {
-    return planWhole(request, division, request.keys());
-  }
+  if (policy === undefined) return planWhole(request, map, request.keys());
   switch (policy.kind) {
     case "groups":
-      return planGroups(request, division, policy);
+      return planGroups(request, map, policy);
     case "channel":
-      return planWhole(request, division, request.length > 1 ? [1] : []);
+      return planWhole(request, map, request.length > 1 ? [1] : []);
     case "here":
       return HERE;
   }
   // A node that is in no cluster yet, or in one that is being made, is all there is.
-  return division.shardCount === 0 ? HERE : policy;
+  return map.shardCount === 0 ? HERE : policy;
 }
 
 /** The shard of the keys runs the command, or a transaction if there are several. */
 function planWhole(
   request: Request,
-  division: Division,
+  map: ClusterMap,
   keys: readonly number[],
 ): Plan {
   if (keys.length === 0) return HERE;
   const [key] = keys;
   const slot = request.slot(key);
-  const owner = division.ownerOf(slot);
+  const owner = map.ownerOf(slot);
   if (owner === NOBODY) return REFUSED;
   const others: number[] = [];
   for (let i = 1; i < keys.length; i++) {
     const otherSlot = request.slot(keys[i]);
     if (otherSlot === slot) continue;
-    const otherOwner = division.ownerOf(otherSlot);
+    const otherOwner = map.ownerOf(otherSlot);
     if (otherOwner === NOBODY) return REFUSED;
     if (otherOwner !== owner) {
       if (!request.traits.transfersKeys) return SPANNING;
-      const text = crossSlot(request.text(key), request.text(keys[i]));
+      const names = [key, keys[i]].map((one) => shown(request.text(one)));
+      const text = `${CROSS_SHARD}: ${names.join(" and ")}`;
       return { kind: "refused", text };
     }
     others.push(otherSlot);
@@ -126,17 +107,17 @@ function planWhole(
 
 function planGroups(
   request: Request,
-  division: Division,
+  map: ClusterMap,
   { size, trailing }: Groups,
 ): Plan {
   const end = request.length - trailing;
   // The handler says what is wrong.
   if (end <= 1 || (end - 1) % size !== 0) {
-    return division.isAlone ? HERE : SPANNING;
+    return map.isAlone ? HERE : SPANNING;
   }
   const keys: number[] = [];
   for (let key = 1; key < end; key += size) keys.push(key);
-  return planWhole(request, division, keys);
+  return planWhole(request, map, keys);
 }
 
 /**
@@ -156,23 +137,23 @@ export class TransactionPlan {
   #hasLocalCommand = false;
 
   /** Adds a command; returns why it cannot be part of the transaction, if so. */
-  add(request: Request, division: Division): string | undefined {
+  add(request: Request, map: ClusterMap): string | undefined {
     const { name, traits } = request;
-    const found = plan(request, division);
+    const found = plan(request, map);
     switch (found.kind) {
       case "refused":
         return found.text;
       case "here":
         this.#hasLocalCommand ||= !traits.runsAnywhere;
-        this.#checkLocalCommands(division);
+        this.isSpanning ||= this.#hasLocalCommand && this.isElsewhere(map);
         break;
       case "whole":
       case "spanning":
-        this.addKeys(found, division);
+        this.addKeys(found, map);
         break;
       default:
-        if (traits.usesAllKeys) this.isSpanning ||= !division.isAlone;
-        else if (division.shardCount <= 1) break;
+        if (traits.usesAllKeys) this.isSpanning ||= !map.isAlone;
+        else if (map.shardCount <= 1) break;
         else if (traits.isLocalInTransaction) this.isSpanning = true;
         else {
           return `ERR '${name}' runs on all shards and is not allowed in a transaction`;
@@ -182,19 +163,19 @@ export class TransactionPlan {
   }
 
   /** Adds the keys of a command or of WATCH. */
-  addKeys(found: Plan, division: Division): void {
+  addKeys(found: Plan, map: ClusterMap): void {
     const isTogether = found.kind === "whole" &&
-      division.ownerOf(found.slot) ===
-        division.ownerOf(this.slot ??= found.slot);
+      map.ownerOf(found.slot) ===
+        map.ownerOf(this.slot ??= found.slot);
     if (isTogether) {
       this.others.add(found.slot);
       for (const slot of found.others) this.others.add(slot);
-      this.#checkLocalCommands(division);
+      this.isSpanning ||= this.#hasLocalCommand && this.isElsewhere(map);
     } else this.isSpanning = true;
   }
 
-  #checkLocalCommands(division: Division): void {
-    this.isSpanning ||= this.#hasLocalCommand && this.slot !== undefined &&
-      division.ownerOf(this.slot) !== division.own;
+  /** Whether another node has its keys. */
+  isElsewhere(map: ClusterMap): boolean {
+    return this.slot !== undefined && map.ownerOf(this.slot) !== map.own;
   }
 }

@@ -4,7 +4,8 @@
  * something of it is under way, and it becomes that client by a note:
  *
  *     n <flow> as <word>…      it speaks for this client from now on
- *     n <flow> under <word>…   its next commands run under the locks of a pipeline
+ *     n <flow> under <id> <count> <bytes>
+ *                              the next bytes are one of `count` shares under these locks (T13)
  *     n <flow> unblock <how>   its command that waits is to wait no longer
  *     n <flow> joined yes|no   each piece from now on is a share that may be cut
  *     n <flow> stop            it runs nothing more, and ends behind the replies so far
@@ -58,7 +59,7 @@ export type SessionEnd =
 
 /** Receives what comes on a session. */
 export interface SessionUser {
-  /** Replies or parts of them, valid during the call. `Session.taken` has to follow. */
+  /** Replies or parts of them, valid during the call. `Flow.taken` has to follow. */
   onReplies(bytes: Uint8Array): void;
   /** The last so many bytes of a share, which are whole commands, were dropped. */
   onCut(droppedBytes: number): void;
@@ -102,11 +103,6 @@ export class Session implements FlowEvents {
     this.flow.note("as", ...identity);
   }
 
-  /** The next so many bytes are one of `count` shares for which slots are locked there (T13). */
-  runUnder(id: string, count: number, byteCount: number): void {
-    this.flow.note("under", id, String(count), String(byteCount));
-  }
-
   /**
    * Sends a share, whose bytes must stay as they are until it is answered.
    * @param isJoined it may be cut, and is at most one piece of a flow
@@ -137,11 +133,6 @@ export class Session implements FlowEvents {
       if (sent < length) return;
       if (length < staging.length) return void (this.#unsent = []);
     }
-  }
-
-  /** So many bytes of replies are in nobody's way any more. */
-  taken(byteCount: number): void {
-    this.flow.taken(byteCount);
   }
 
   /** Ends the wait of the command that waits for keys there. */

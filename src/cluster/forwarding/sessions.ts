@@ -3,7 +3,6 @@
 import type { Links } from "../bus/links.ts";
 import { COMMAND_FLOWS, Session } from "./session.ts";
 
-/** So often sessions are ended that nobody has needed since. */
 const TRIM_MS = 1000;
 
 /** Sessions at one node. */
@@ -12,15 +11,13 @@ interface Pool {
   readonly all: Set<Session>;
   /** Those that nobody uses, the one last used at the end. */
   readonly idle: Session[];
-  /** The fewest there were since the last look. */
-  leastIdle: number;
 }
 
-const newPool = (): Pool => ({ all: new Set(), idle: [], leastIdle: 0 });
+const newPool = (): Pool => ({ all: new Set(), idle: [] });
 
 /** Lends sessions. */
 export interface SessionSource {
-  /** Undefined while the node is out of reach: see `Sessions.reach`. */
+  /** Undefined while the node is out of reach. */
   take(node: string): Session | undefined;
   /** Takes a session back on which nothing is under way. */
   give(session: Session): void;
@@ -37,7 +34,6 @@ export class Sessions implements SessionSource {
     const pool = this.#poolOf(node);
     while (pool.idle.at(-1)?.isOver) pool.idle.pop();
     const idle = pool.idle.pop();
-    pool.leastIdle = Math.min(pool.leastIdle, pool.idle.length);
     if (idle !== undefined) return idle;
     const session = new Session(node);
     const flow = this.links.open(node, COMMAND_FLOWS, [], session);
@@ -59,11 +55,6 @@ export class Sessions implements SessionSource {
     return this.#pools.getOrInsertComputed(node, newPool);
   }
 
-  /** Resolves when a session can be had. Rejects if there is none for now. */
-  reach(node: string): Promise<void> {
-    return this.links.reach(node);
-  }
-
   give(session: Session): void {
     session.user = undefined;
     if (session.isSpent) session.end();
@@ -78,16 +69,14 @@ export class Sessions implements SessionSource {
     for (const session of pool.all) session.lose();
   }
 
-  /** Ends half of those that nobody has needed since the last look. */
+  /** Ends the half of the idle ones that was used longest ago. */
   readonly #trim = (): void => {
     this.#timer = undefined;
-    for (const [node, pool] of [...this.#pools]) {
-      const { idle, all } = pool;
-      const spare = Math.ceil(Math.min(pool.leastIdle, idle.length) / 2);
+    for (const [node, { all, idle }] of this.#pools) {
+      const spare = Math.ceil(idle.length / 2);
       for (const session of idle.splice(0, spare)) session.end();
       for (const session of all) if (session.isOver) all.delete(session);
       if (all.size === 0) this.#pools.delete(node);
-      pool.leastIdle = idle.length;
     }
     if (this.#pools.size > 0) this.#timer = setTimeout(this.#trim, TRIM_MS);
   };

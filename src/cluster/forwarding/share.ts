@@ -126,8 +126,8 @@ export class Share implements SessionUser {
   }
 
   #send(requests: ByteRange[], byteCount: number, isJoined: boolean): void {
-    const locks = this.#locks;
-    if (locks) this.session!.runUnder(locks.id, locks.count, byteCount);
+    const { id, count } = this.#locks ?? {};
+    if (id) this.session!.flow.note("under", id, `${count}`, `${byteCount}`);
     this.session!.send(requests, isJoined);
   }
 
@@ -161,7 +161,7 @@ export class Share implements SessionUser {
       part.segments.push({ bytes: copy, start: 0, end });
     }
     if (part === this.#parts.at(-1)) this.#owedBytes += at - start;
-    else this.session!.taken(at - start);
+    else this.session!.flow.taken(at - start);
     if (part.repliesLeft > 0) return at;
     part.share = undefined;
     this.#next++;
@@ -227,7 +227,7 @@ export class Share implements SessionUser {
 
   /** Lets the node send further replies. */
   acknowledge(): void {
-    this.session!.taken(this.#owedBytes);
+    this.session!.flow.taken(this.#owedBytes);
     this.#owedBytes = 0;
   }
 }

@@ -7,11 +7,19 @@ import { concatenated } from "../../base/byte_string.ts";
 import { GATHERED_BYTES_MAX } from "../../base/limits.ts";
 import { frameOf, type Part } from "../../base/resp/encoder.ts";
 import { OutcomeUnknown } from "../transactions/errors.ts";
+import type { ClusterMap } from "./cluster_map.ts";
 import { NO_ROOM, type ReplyClaim } from "./copy_budget.ts";
 import { errorReply } from "./joined_replies.ts";
 import { ForwardedRequest, Pipeline, type Upstream } from "./pipeline.ts";
 
 const TOO_LONG = "ERR The replies of the shards are too large to merge";
+
+/** The cluster, for a command that needs all of it. */
+export interface Shards {
+  readonly map: ClusterMap;
+  /** Runs a command at a node, or where a slot is. Rejects with {@linkcode OutcomeUnknown}. */
+  run(target: number | string, command: readonly Part[]): Promise<Uint8Array>;
+}
 
 /** Runs commands at other nodes for one client, and buffers each reply. */
 export class Subrequests {
@@ -24,11 +32,7 @@ export class Subrequests {
     readonly claim: ReplyClaim,
   ) {}
 
-  /**
-   * Runs a command at a node, or where a slot is. Resolves to its reply, which is an
-   * error if nobody has run it. Rejects with {@linkcode OutcomeUnknown}.
-   */
-  run(target: number | string, command: readonly Part[]): Promise<Uint8Array> {
+  readonly run: Shards["run"] = (target, command) => {
     const { promise, resolve, reject } = Promise.withResolvers<Uint8Array>();
     const onLost = (): void => reject(new OutcomeUnknown());
     const pipeline = new Pipeline(this.upstream, { onLost });
@@ -44,16 +48,13 @@ export class Subrequests {
       if (isComplete) resolve(concatenated(pieces));
     };
     this.#pipelines.add(pipeline);
-    pipeline.add(
-      new ForwardedRequest(frameOf(command), target, this.isRepeatable, {
-        sink,
-      }),
-    );
+    const [bytes, { isRepeatable }] = [frameOf(command), this];
+    pipeline.add(new ForwardedRequest(bytes, target, isRepeatable, { sink }));
     return promise.finally(() => {
       this.#pipelines.delete(pipeline);
       if (this.#pipelines.size === 0) this.claim.release();
     });
-  }
+  };
 
   /** Nobody waits for the replies any more. */
   close(): void {

@@ -5,3 +5,4 @@ export const UNREACHABLE =
   "CLUSTERDOWN The node that serves the keys is unreachable";
 export const UNSETTLED =
   "CLUSTERDOWN The nodes disagree about which one serves the keys";
+export const UNSERVED = "CLUSTERDOWN Hash slot not served";

@@ -1,7 +1,10 @@
 /** A view of the cluster as forwarding needs it: which node runs the commands of which slot. */
 
-import { ClusterMap, type MappedShard } from "../forwarding/cluster_map.ts";
-import { NOBODY } from "../forwarding/plan.ts";
+import {
+  ClusterMap,
+  type MappedShard,
+  NOBODY,
+} from "../forwarding/cluster_map.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
 import type { ClusterView } from "../topology/view.ts";
 

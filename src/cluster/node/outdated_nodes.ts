@@ -55,7 +55,7 @@ export class OutdatedNodes {
         this.#report(
           id,
           await Promise.race([this.#storedFacts(id), deadline]) ?? facts,
-          "Stop all nodes of the cluster before you start any with this release, or first upgrade them one at a time to 0.6.0. This node has changed nothing, and can be started with its former release",
+          "Stop all nodes of the cluster before you start any with this release. This node has changed nothing, and can be started with its former release",
         )
       ),
     );

@@ -28,8 +28,8 @@ const RETRY_MS_MIN = 2;
 const RETRY_MS_MAX = 100;
 /** After so long, ordinary commands stop overtaking a transaction that yields to woken clients. */
 const YIELD_MS_MAX = 20;
-/** The pause between its attempts doubles only so often. */
-const YIELD_DOUBLINGS_MAX = 2;
+/** The longest pause between its attempts. */
+const YIELD_PAUSE_MS = 8;
 const LONG_TURN_MS = 1000;
 const SWEEP_MS = 250;
 const COMMIT_DECAY = 0.9;
@@ -54,6 +54,8 @@ export class Job {
   /** The client, if its command may block. */
   waiter: Waiter | undefined = undefined;
   attempt: Transaction | undefined = undefined;
+  /** Its age, which all attempts have (T2a). */
+  stamp = 0;
   untilMs = 0;
   /** The time lost to earlier attempts, and that in which this one had no reply. */
   waitedMs = 0;
@@ -110,9 +112,8 @@ export class Coordinator {
     this.#jobs.add(job);
     this.#timer ??= setTimeout(this.#sweep, SWEEP_MS);
     try {
-      return await (job.isLong
-        ? this.#inTurn(job, body)
-        : this.#attempts(job, body));
+      if (job.isLong) return await this.#inTurn(job, body);
+      return await this.#attempts(job, body);
     } finally {
       this.#jobs.delete(job);
     }
@@ -135,14 +136,14 @@ export class Coordinator {
 
   async #attempts<Value>(job: Job, body: Body<Value>): Promise<Value> {
     const { clock, newStamp } = this.parts;
-    const stamp = newStamp();
+    job.stamp = newStamp();
     const beganMs = clock.monotonicMs();
     job.untilMs = beganMs + TRANSACTION_MS_MAX;
     job.waitedMs = 0;
     let retryUntilMs: number | undefined = undefined;
     for (let retries = 0;; retries++) {
       try {
-        return await this.#attempt(job, stamp, body);
+        return await this.#attempt(job, body);
       } catch (error) {
         if (!(error instanceof Retry)) {
           const isBlocked = error instanceof Refusal &&
@@ -166,22 +167,15 @@ export class Coordinator {
         job.waitedMs = nowMs - beganMs;
         this.metrics.retried++;
         if (isConflict) continue;
-        const doublings = message === HAS_WAITER
-          ? YIELD_DOUBLINGS_MAX
-          : retries;
-        const pauseMs = RETRY_MS_MIN * 2 ** Math.min(retries, doublings);
-        await sleep(Math.min(pauseMs, RETRY_MS_MAX));
+        const msMax = message === HAS_WAITER ? YIELD_PAUSE_MS : RETRY_MS_MAX;
+        await sleep(Math.min(RETRY_MS_MIN * 2 ** retries, msMax));
       }
     }
   }
 
-  async #attempt<Value>(
-    job: Job,
-    stamp: number,
-    body: Body<Value>,
-  ): Promise<Value> {
+  async #attempt<Value>(job: Job, body: Body<Value>): Promise<Value> {
     const { channels, clock, copyBudget } = this.parts;
-    const { kind, waiter } = job;
+    const { kind, stamp, waiter } = job;
     const map = this.parts.map();
     const claim = new ReplyClaim(copyBudget);
     const attempt = job.attempt = new Transaction(map, {
@@ -201,7 +195,7 @@ export class Coordinator {
         // A leader that was replaced since this attempt began might never answer.
         const latest = this.parts.map();
         const isLeading = leader !== "" &&
-          (latest === map || latest.leaders().includes(leader));
+          (latest === map || latest.leaders.includes(leader));
         const channel = isLeading ? channels.to(leader) : undefined;
         if (channel === undefined) throw new Retry(UNREACHABLE);
         waiter?.channels.add(channel);

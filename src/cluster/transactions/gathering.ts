@@ -60,7 +60,6 @@ export class ClientTiming {
 
 /** Decides when the next batch of one kind begins. */
 export class Gathering {
-  readonly #parts: GatheringParts;
   readonly #gapMsMax: number;
   /** Called when a batch that `holds` has kept back may begin without a further arrival. */
   onDue: () => void = () => {};
@@ -80,15 +79,14 @@ export class Gathering {
   #steps = 0;
   #cancelTimer: (() => void) | undefined = undefined;
 
-  constructor(parts: GatheringParts, cost: keyof typeof GAP_MS_MAX) {
-    this.#parts = parts;
+  constructor(readonly parts: GatheringParts, cost: keyof typeof GAP_MS_MAX) {
     this.#gapMsMax = GAP_MS_MAX[cost];
     this.#gapMs = 2 * this.#gapMsMax;
   }
 
   /** A client's command has joined the next batch. `holds` has to follow. */
   arrive(timing: ClientTiming): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.parts.clock.monotonicMs();
     const isPrompt = timing.gathering === this && nowMs <= timing.dueMs;
     timing.score = isPrompt
       ? Math.min(timing.score + 1, SCORE_MAX)
@@ -106,7 +104,7 @@ export class Gathering {
   }
 
   noteAnswer(timing: ClientTiming): void {
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.parts.clock.monotonicMs();
     const serviceMs = Math.min(nowMs - timing.sentMs, SERVICE_MS_MAX);
     this.#serviceMs += WEIGHT * (serviceMs - this.#serviceMs);
     timing.state = "answered";
@@ -124,7 +122,7 @@ export class Gathering {
     const mayWait = !isUrgent && !this.#isUrgent;
     this.#isUrgent = false;
     if (length === 0) return false;
-    const nowMs = this.#parts.clock.monotonicMs();
+    const nowMs = this.parts.clock.monotonicMs();
     const expected = this.#countExpected(nowMs);
     const isWorthIt = this.#gapMs <= this.#gapMsMax &&
       length + expected >= CLIENTS_MIN &&
@@ -170,13 +168,13 @@ export class Gathering {
 
   #wait(): void {
     this.#hasProgressed = false;
-    this.#cancelTimer = this.#parts.setTimer(this.#onStep, STEP_MS);
+    this.#cancelTimer = this.parts.setTimer(this.#onStep, STEP_MS);
   }
 
   readonly #onStep = (): void => {
     if (this.#hasProgressed && ++this.#steps < STEPS_MAX) return this.#wait();
     this.#cancelTimer = undefined;
-    this.#paidMs = Math.max(this.#paidMs, this.#parts.clock.monotonicMs()) +
+    this.#paidMs = Math.max(this.#paidMs, this.parts.clock.monotonicMs()) +
       MISS_MS;
     this.#expected.length = 0;
     this.onDue();

@@ -27,24 +27,13 @@ function prefixLength(key: string): number {
   return length || at;
 }
 
-interface Counter {
-  readonly prefix: string;
-  count: number;
-}
-
 /** A rare prefix takes over the least counter, so a count may be too high by that much. */
 export class KeyPrefixes {
-  readonly #counters = new Map<string, Counter>();
-  #last: Counter | undefined = undefined;
+  readonly #counters = new Map<string, { count: number }>();
 
   note(key: string): void {
-    const length = prefixLength(key);
-    // Hashing a new string is a call into V8's runtime.
-    const isLast = length === this.#last?.prefix.length &&
-      key.startsWith(this.#last.prefix);
-    if (isLast) return void this.#last!.count++;
-    const prefix = key.slice(0, length);
-    const counter = this.#last = this.#counters.get(prefix);
+    const prefix = key.slice(0, prefixLength(key));
+    const counter = this.#counters.get(prefix);
     if (counter !== undefined) return void counter.count++;
     let count = 0;
     if (this.#counters.size === COUNTERS) {
@@ -54,8 +43,7 @@ export class KeyPrefixes {
       ({ count } = least);
     }
     // A slice would keep its whole key alive.
-    const copy = [...prefix].join("");
-    this.#counters.set(copy, { prefix: copy, count: count + 1 });
+    this.#counters.set([...prefix].join(""), { count: count + 1 });
   }
 
   counts(): PrefixCounts {
@@ -64,6 +52,5 @@ export class KeyPrefixes {
 
   clear(): void {
     this.#counters.clear();
-    this.#last = undefined;
   }
 }

@@ -83,9 +83,8 @@ export interface LockListener {
 }
 
 function isOlder(one: Age, other: Age): boolean {
-  return one.stamp === other.stamp
-    ? one.id < other.id
-    : one.stamp < other.stamp;
+  if (one.stamp === other.stamp) return one.id < other.id;
+  return one.stamp < other.stamp;
 }
 
 /** Grants and releases locks, and moves the queue up. */
@@ -99,13 +98,10 @@ export class LockTable {
   readonly #joining = new LockCounts();
   readonly #owners: LockOwner[] = [];
   #queue: LockWaiter[] = [];
-  readonly #listener: LockListener;
   #isPassDue = false;
   #lastStamp = 0;
 
-  constructor(listener: LockListener) {
-    this.#listener = listener;
-  }
+  constructor(readonly listener: LockListener) {}
 
   get waiting(): number {
     return this.#queue.length;
@@ -113,10 +109,8 @@ export class LockTable {
 
   /** A hybrid logical clock: later than every stamp that has come here, however wrong the time is. */
   newStamp(nowMs: number): number {
-    return this.#lastStamp = Math.max(
-      this.#lastStamp + 1,
-      Math.floor(nowMs) * STAMPS_PER_MS,
-    );
+    const physical = Math.floor(nowMs) * STAMPS_PER_MS;
+    return this.#lastStamp = Math.max(this.#lastStamp + 1, physical);
   }
 
   noteStamp(stamp: number): void {
@@ -158,7 +152,7 @@ export class LockTable {
   #count({ pins }: LockOwner, locks: LockSet, by: 1 | -1): void {
     this.held.add(locks, by);
     if (pins) this.pinned.add(locks, by);
-    this.#listener.onChange(locks, pins);
+    this.listener.onChange(locks, pins);
   }
 
   enqueue(waiter: LockWaiter): void {
@@ -213,6 +207,6 @@ export class LockTable {
       return true;
     });
     for (const waiter of ready) waiter.proceed();
-    this.#listener.onReleased();
+    this.listener.onReleased();
   };
 }

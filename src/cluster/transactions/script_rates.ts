@@ -75,15 +75,14 @@ export class ScriptRates {
       .map(([prefix, count]) => [prefix, count * 1000 / WINDOW_MS]);
     this.#startMs = isRecent ? this.#startMs + WINDOW_MS : nowMs;
     this.#prefixes.clear();
+    const warned = this.#warned;
     if (nowMs >= this.#periodEndMs) {
       this.#periodEndMs = nowMs + PERIOD_MS;
-      this.#warned.clear();
+      warned.clear();
     }
     for (const [prefix, rate] of hotOf(this.#rates)) {
-      if (this.#warned.has(prefix) || this.#warned.size === WARNINGS_MAX) {
-        continue;
-      }
-      this.#warned.add(prefix);
+      if (warned.has(prefix) || warned.size === WARNINGS_MAX) continue;
+      warned.add(prefix);
       this.log.warning(adviceFor(this.isHidden() ? undefined : prefix, rate));
     }
   }

@@ -6,10 +6,9 @@
 
 import { assert } from "../../base/assert.ts";
 import { TRANSACTION_BYTES_MAX } from "../../base/limits.ts";
-import type { ClusterMap } from "../forwarding/cluster_map.ts";
+import { type ClusterMap, NOBODY } from "../forwarding/cluster_map.ts";
 import type { ReplyClaim } from "../forwarding/copy_budget.ts";
-import { NOBODY, UNSERVED } from "../forwarding/plan.ts";
-import { UNREACHABLE, UNSETTLED } from "../forwarding/unavailable.ts";
+import { UNREACHABLE, UNSERVED, UNSETTLED } from "../forwarding/unavailable.ts";
 import type { Channel } from "./channels.ts";
 import {
   OutcomeUnknown,
@@ -116,7 +115,7 @@ export class Transaction {
   async lockWhole(mode: LockMode): Promise<void> {
     if (this.#whole === mode || this.#whole === "exclusive") return;
     this.#whole = mode;
-    const branches = this.map.shards()
+    const branches = this.map.places
       .map(({ slot }) => this.#branch(this.map.ownerOf(slot)));
     for (const branch of branches) branch.whole = mode;
     await this.run([]);
@@ -126,7 +125,7 @@ export class Transaction {
   }
 
   #branch(shard: number): Branch {
-    return this.#branches.getOrInsertComputed(shard, newBranch);
+    return this.#branches.getOrInsertComputed(shard, (at) => new Branch(at));
   }
 
   #branchesThat(...statuses: readonly Reply["status"][]): Branch[] {
@@ -177,11 +176,9 @@ export class Transaction {
     const { map } = this;
     const { kind, header, marks, channelTo } = this.parts;
     return this.#ask(branches, (branch) => {
-      const { shared, exclusive, whole, commands, rollBackTo } = branch;
+      const { shard, shared, exclusive, whole, commands, rollBackTo } = branch;
       const isFirst = branch.channel === undefined;
-      const channel = branch.channel ??= channelTo(
-        map.leaderOfShard(branch.shard),
-      );
+      const channel = branch.channel ??= channelTo(map.leaderOfShard(shard));
       [branch.shared, branch.exclusive, branch.commands] = [[], [], []];
       branch.whole = branch.rollBackTo = undefined;
       return {
@@ -291,9 +288,8 @@ export class Transaction {
   /** Collects the votes and has the decider commit. Also throws `OutcomeUnknown`. */
   async commit(): Promise<void> {
     const { id } = this;
-    const undone = this.#branchesThat("written").filter((one) =>
-      one.rollBackTo
-    );
+    const undone = this.#branchesThat("written")
+      .filter(({ rollBackTo }) => rollBackTo !== undefined);
     if (undone.length > 0) await this.#runIn(undone);
     const decider = this.#branchesThat("prepared").length > 0
       ? this.#named
@@ -340,10 +336,6 @@ export class Transaction {
       if (!isSpared?.(channel.node)) channel.tell(kind, this.id);
     }
   }
-}
-
-function newBranch(shard: number): Branch {
-  return new Branch(shard);
 }
 
 /**

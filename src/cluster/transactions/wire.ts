@@ -142,9 +142,7 @@ export class Wire<Sent, Received> implements FlowEvents {
   onData(bytes: Uint8Array): void {
     const skipped = Math.min(this.#skippedBytes, bytes.length);
     this.#skippedBytes -= skipped;
-    this.#unread += latin1FromBytes(
-      skipped > 0 ? bytes.subarray(skipped) : bytes,
-    );
+    this.#unread += latin1FromBytes(skipped ? bytes.subarray(skipped) : bytes);
     this.flow.taken(bytes.length);
     while (!this.flow.isEnded) {
       let message: Received | undefined;

@@ -5,7 +5,7 @@
  */
 
 import type { Client } from "../../../framework/client.ts";
-import type { Sharding } from "../../../framework/services.ts";
+import type { Server } from "../../../server/server.ts";
 
 /** Commands that the tool sends before CLUSTER NODES. */
 const OPENING: ReadonlySet<string> = new Set(["auth", "info"]);
@@ -21,22 +21,16 @@ export function isClusterTool(client: Client): boolean {
   return client.attached(Opening)?.isTool === true;
 }
 
-/** Dependencies of {@linkcode observeOpening}. */
-interface OpeningHost {
-  /** `calls` are the fast lane's commands in this turn, which are counted at its end. */
-  readonly lane: { readonly calls: number };
-  readonly cluster: Pick<Sharding, "standaloneLookOf"> | undefined;
-}
-
 /** To be called before a keyless command runs. */
 export function observeOpening(
   client: Client,
   commandName: string,
-  { lane, cluster }: OpeningHost,
+  { lane, cluster }: Pick<Server, "lane" | "cluster">,
 ): void {
   const isNodes = commandName === "cluster|nodes";
   if (!isNodes && !OPENING.has(commandName)) return;
   const known = client.attached(Opening);
+  // The fast lane counts its commands at the end of the turn.
   if ((known?.count ?? 0) !== client.commandsProcessed + lane.calls) return;
   const opening = known ?? client.attach(new Opening());
   // Where the command is refused, a library has probed for a cluster.

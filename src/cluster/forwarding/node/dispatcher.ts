@@ -47,18 +47,18 @@ export class Dispatcher {
     });
   }
 
+  get #keepsOrder(): boolean {
+    return !optionsOf(this.server).clusterForwardParallel;
+  }
+
   get scatterRuns(): number {
-    if (optionsOf(this.server).clusterForwardParallel) return 2;
-    return this.coordinator.parts.map().hasOpenSlots
-      ? Infinity
-      : SCATTER_RUNS_MIN;
+    const { hasOpenSlots } = this.coordinator.parts.map();
+    return !this.#keepsOrder ? 2 : hasOpenSlots ? Infinity : SCATTER_RUNS_MIN;
   }
 
   /** The pipeline hears nothing within this call. */
   start(pipeline: Pipeline): void {
-    if (
-      pipeline.wave.length > 1 && !optionsOf(this.server).clusterForwardParallel
-    ) {
+    if (pipeline.wave.length > 1 && this.#keepsOrder) {
       this.#batcher.add(pipeline);
       return this.#batcher.parts.gathering.arrive(pipeline.timing);
     }
@@ -88,10 +88,8 @@ export class Dispatcher {
       ready = pipelines.filter(({ wave }) =>
         wave.every(({ node, requests }) =>
           requests.every(({ target, isRepeatable }) => {
-            transaction.lock(
-              target as number,
-              isRepeatable ? "shared" : "exclusive",
-            );
+            const mode = isRepeatable ? "shared" : "exclusive";
+            transaction.lock(target as number, mode);
             return transaction.map.leaderOf(target as number) === node;
           })
         )

@@ -36,7 +36,6 @@ import { ClientCommands } from "./client_commands.ts";
 import { isClusterTool, observeOpening } from "./cluster_tools.ts";
 import { inlineFieldset } from "./fieldsets.ts";
 import {
-  frameArgumentBytes,
   frameArguments,
   frameByteCount,
   frameBytes,
@@ -50,7 +49,6 @@ import { watchElsewhere } from "./remote_watches.ts";
 import { type AfterFlush, Spanning } from "./spanning.ts";
 import {
   isExecElsewhere,
-  isQueuedElsewhere,
   lacksKeys,
   queueRefusal,
   runTransaction,
@@ -109,9 +107,9 @@ export class Forwarding implements Hold {
    * and might not say so. What it has answered before is given time to arrive.
    */
   use(map: ClusterMap): void {
-    const replaced = new Set(this.map?.leaders());
+    const replaced = new Set(this.map?.leaders);
     this.map = map;
-    for (const node of map.leaders()) replaced.delete(node);
+    for (const node of map.leaders) replaced.delete(node);
     for (const node of replaced) this.#abandonLater(node, HANDOVER_MS_MAX);
   }
 
@@ -145,8 +143,8 @@ export class Forwarding implements Hold {
   #abandonLater(node: string, leftMs: number): void {
     setTimeout(() => {
       const map = this.map;
-      if (map.leaders().includes(node)) return;
-      if (leftMs > 0 && map.isInSync(node)) {
+      if (map.leaders.includes(node)) return;
+      if (leftMs > 0 && map.sources.inSync.has(node)) {
         this.#abandonLater(node, leftMs - LAST_REPLIES_MS);
       } else {
         this.#sessions.abandon(node);
@@ -169,7 +167,7 @@ export class Forwarding implements Hold {
       : this.#plan.kind === "spanning" && entry.traits.watch === undefined;
     const bytes = client.inMulti
       ? client.multiBytes
-      : frameArgumentBytes(this.server.core);
+      : frameByteCount(this.server.core);
     return isTransaction && copyBudget.queueFor(bytes) || verdict;
   }
 
@@ -181,9 +179,10 @@ export class Forwarding implements Hold {
     if (refusal?.startsWith(DOWN)) return refusal;
     if (client.isDirect) return this.#directVerdict(client, entry, refusal);
     if (client.queues(entry)) {
-      const state = this.#stateOf(client);
-      return queueRefusal(this.server.core, state, entry, map) ??
-        (isQueuedElsewhere(state, map) ? this.#elsewhere : undefined);
+      const queued = this.#planOf(client);
+      const problem = queueRefusal(this.server.core, queued, entry, map);
+      const isSentOn = queued.isSpanning || queued.isElsewhere(map);
+      return problem ?? (isSentOn ? this.#elsewhere : undefined);
     }
     if (entry.traits.runsQueue) {
       const state = client.forwarded as ClientCommands | undefined;
@@ -292,6 +291,10 @@ export class Forwarding implements Hold {
     return state;
   }
 
+  #planOf(client: Client): TransactionPlan {
+    return this.#stateOf(client).transaction ??= new TransactionPlan();
+  }
+
   #upstreamOf(client: Client): Upstream {
     return {
       clock: this.server.clock,
@@ -313,8 +316,7 @@ export class Forwarding implements Hold {
     this.#plan = plan(request, map);
     if (client.inMulti || this.#plan.kind === "here") return undefined;
     if (this.#plan.kind === "refused") return this.#plan.text;
-    const transaction = this.#stateOf(client).transaction ??=
-      new TransactionPlan();
+    const transaction = this.#planOf(client);
     transaction.addKeys(this.#plan, map);
     for (const slot of request.keys().map((key) => request.slot(key))) {
       transaction.watched.getOrInsert(slot, map.leaderOf(slot));
@@ -481,7 +483,8 @@ export class Forwarding implements Hold {
     }
     const subrequests = this.subrequestsOf(state.client, isRepeatable(entry));
     const { catalog, map } = this;
-    const reply = fanOut(found, command, map, subrequests, random, catalog);
+    const shards = { map, run: subrequests.run };
+    const reply = fanOut(found, command, shards, random, catalog);
     state.waitFor(entry, { reply, cancel: () => subrequests.close() });
   }
 

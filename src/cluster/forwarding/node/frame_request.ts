@@ -79,14 +79,6 @@ export function frameTexts(core: Core): string[] {
   return texts;
 }
 
-/** The bytes of all arguments in the current frame. */
-export function frameArgumentBytes(core: Core): number {
-  const count = core.x.frameCount();
-  let bytes = 0;
-  for (let at = 0; at < count; at++) bytes += core.argLength(at) >>> 0;
-  return bytes;
-}
-
 /** The length of the command in the current frame as RESP. */
 export function frameByteCount(core: Core): number {
   const count = core.x.frameCount();

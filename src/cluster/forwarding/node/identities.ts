@@ -29,19 +29,15 @@ export class Identities {
    * Returns a function for a client's present identity, which is made anew only after a change.
    * @param access has another version whenever users may have other permissions
    */
-  of(
-    client: Client,
-    access: { readonly version: number },
-  ): () => ClientIdentity {
+  of(client: Client, access: { version: number }): () => ClientIdentity {
     let identity: ClientIdentity = [];
     let seen: readonly unknown[] = [];
     return () => {
       const { user, db, protocol, name, isNoTouch, tracking } = client;
       const isNoLoop = tracking?.isNoLoop === true;
       const isSame = seen[0] === user && seen[1] === access.version &&
-        seen[2] === db &&
-        seen[3] === protocol && seen[4] === name && seen[5] === isNoTouch &&
-        seen[6] === isNoLoop;
+        seen[2] === db && seen[3] === protocol && seen[4] === name &&
+        seen[5] === isNoTouch && seen[6] === isNoLoop;
       if (isSame) return identity;
       seen = [user, access.version, db, protocol, name, isNoTouch, isNoLoop];
       const words = [user.name, String(db), String(protocol), name];

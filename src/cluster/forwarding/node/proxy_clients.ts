@@ -31,26 +31,18 @@ export function receiveProxyClients(
   isReady: () => boolean,
 ): void {
   const { links, server: { access, clients, config } } = transactions;
-  const reader = new IdentityReader(
-    access.users.context,
-    config.values.databases,
-  );
+  const { databases } = config.values;
+  const reader = new IdentityReader(access.users.context, databases);
   links.accept(COMMAND_FLOWS, (flow, _words, { address, node }) => {
     const stream = new FlowStream(flow, address);
     stream.refusal = isReady() ? NO_MEMORY : LOADING;
+    const onTaken = (connection: Connection): void => {
+      const become = (identity: ClientIdentity): boolean =>
+        reader.apply(connection.client, identity, node);
+      serve(transactions, stream, connection, become);
+    };
     if (!isReady()) stream.close();
-    else if (
-      clients.takeProxyClient(
-        stream,
-        (connection) =>
-          serve(
-            transactions,
-            stream,
-            connection,
-            (words) => reader.apply(connection.client, words, node),
-          ),
-      )
-    ) {
+    else if (clients.takeProxyClient(stream, onTaken)) {
       stream.refusal = undefined;
     }
     return stream;
@@ -115,10 +107,8 @@ function serve(
 /** The command that is to wait no longer may have come just now, and not be run yet. */
 function unblock(server: Server, { client }: Connection, how: string): void {
   const end = (): void => {
-    const { wait } = client;
-    if (wait?.state === "blocked") {
-      wait.unblock(how === "timeout" ? how : "error");
-    }
+    if (client.wait?.state !== "blocked") return;
+    client.wait.unblock(how === "timeout" ? how : "error");
   };
   if (client.isBlocked) end();
   else server.afterWaitingEvents(end);

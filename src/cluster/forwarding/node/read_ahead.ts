@@ -56,16 +56,12 @@ export function readAhead(
     if (id < 0 || !isPlain(server, client, entries[id], count)) break;
     const slot = x.keySlot(core.argPtr(1), core.argLength(1));
     if (map.leaderOf(slot) === undefined) break;
-    const request = new ForwardedRequest(
-      NOTHING,
-      slot,
-      isRepeatable(entries[id]),
-    );
+    const entry = client.lastCommand = entries[id];
+    const request = new ForwardedRequest(NOTHING, slot, isRepeatable(entry));
     request.start = end;
     request.end = end += x.parseConsumed();
     requests.push(request);
     pipeline.add(request);
-    client.lastCommand = entries[id];
     client.commandsProcessed++;
   }
   if (end < left) x.parserReset(parser);

@@ -20,11 +20,8 @@ export function trackerOf(
   entry: CommandEntry,
 ): (() => void) | undefined {
   if (client.tracking === undefined) return undefined;
-  return tracking.tracker(
-    client,
-    keysOf(core, client, entry, isReader),
-    keysOf(core, client, entry, isWriter),
-  );
+  const read = keysOf(core, client, entry, isReader);
+  return tracking.tracker(client, read, keysOf(core, client, entry, isWriter));
 }
 
 /** A script may read any key that it declares. */

@@ -32,9 +32,8 @@ function ask(
       if (isComplete) resolve(reply);
     };
     const all = { ...details, replyCount: commands.length, sink };
-    pipeline.add(
-      new ForwardedRequest(concatenated(commands), target, true, all),
-    );
+    const bytes = concatenated(commands);
+    pipeline.add(new ForwardedRequest(bytes, target, true, all));
   });
 }
 
@@ -55,11 +54,8 @@ export function watchElsewhere(
   };
   const replies = [...groups.values()].map((keys) => {
     const others = keys.map((key) => core.slotOf(key));
-    return ask(pipeline, [frameOf(["WATCH", ...keys])], others[0], {
-      others,
-      watch: "begins",
-      whenApart,
-    });
+    const details = { others, watch: "begins", whenApart } as const;
+    return ask(pipeline, [frameOf(["WATCH", ...keys])], others[0], details);
   });
   const reply = Promise.all(replies).then((all) => {
     const error = all.find((one) => one !== OK);

@@ -11,17 +11,13 @@ import { sortPatternsOf } from "../../transactions/statements/gather.ts";
 import { FrameRequest, frameTexts } from "./frame_request.ts";
 
 /** Whether the command in the current frame is a SORT whose patterns may leave its key's slot. */
-export function followsPatterns(
-  core: Core,
-  { traits }: CommandEntry,
-): boolean {
-  if (!traits.followsPatterns) return false;
+export function followsPatterns(core: Core, entry: CommandEntry): boolean {
+  if (!entry.traits.followsPatterns) return false;
   const { x } = core;
   const slot = x.keySlot(x.argPtr(1), x.argLength(1));
-  return sortPatternsOf(traits, frameTexts(core))
-    .some(([, pattern]) =>
-      x.patternSlot(core.putText(pattern), pattern.length) !== slot
-    );
+  return sortPatternsOf(entry.traits, frameTexts(core)).some(([, pattern]) =>
+    x.patternSlot(core.putText(pattern), pattern.length) !== slot
+  );
 }
 
 /** Why a script may not call the keyless command in the current frame, as an error text. */

@@ -21,7 +21,7 @@ import { arrayOf, elements } from "../joined_replies.ts";
 import type { ForwardedRequest } from "../pipeline.ts";
 import type { ClientCommands } from "./client_commands.ts";
 import { QueuedFieldsets } from "./fieldsets.ts";
-import { frameArgumentBytes, frameTexts } from "./frame_request.ts";
+import { frameByteCount, frameTexts } from "./frame_request.ts";
 import { watchedBy } from "./remote_watches.ts";
 
 /** Bytes of the JavaScript heap for an argument, besides three copies of its own. */
@@ -64,7 +64,7 @@ export class Spanning {
   ): Running {
     const { server, server: { core }, transactions } = this;
     const { client, deadlineMs: untilMs, running: before } = state;
-    const bytes = frameArgumentBytes(core);
+    const bytes = frameByteCount(core);
     const tooMuch = this.#problemWith(bytes, core.x.frameCount());
     const args = tooMuch ? [] : frameTexts(core);
     const problem = tooMuch ?? sortRefusal(server, client, entry, args);

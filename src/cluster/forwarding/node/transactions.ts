@@ -6,8 +6,8 @@
 import { concatenated, fromBytes } from "../../../base/byte_string.ts";
 import { frameOf } from "../../../base/resp/encoder.ts";
 import type { ClusterMap } from "../cluster_map.ts";
-import { ForwardedRequest } from "../pipeline.ts";
-import { TransactionPlan } from "../plan.ts";
+import { type Details, ForwardedRequest } from "../pipeline.ts";
+import type { TransactionPlan } from "../plan.ts";
 import type { Client } from "../../../framework/client.ts";
 import {
   CHANGE_FLAGS,
@@ -33,38 +33,19 @@ const HASH_TAG = /^[^{]*\{[^}]+\}/;
 /** In the place of a command for which there is no memory: it makes EXEC fail. */
 const UNKNOWN = frameOf(["OUT-OF-MEMORY"]);
 
-/** Whether another node runs the client's transaction, or remembers its watched keys. */
-function runsElsewhere(
-  { transaction }: ClientCommands,
-  map: ClusterMap,
-): boolean {
-  const slot = transaction?.slot;
-  return slot !== undefined && map.ownerOf(slot) !== map.own;
-}
-
 /** Adds the command in the current frame to the transaction's plan; an error text if it cannot. */
 export function queueRefusal(
   core: Core,
-  state: ClientCommands,
+  transaction: TransactionPlan,
   entry: CommandEntry,
   map: ClusterMap,
 ): string | undefined {
-  state.transaction ??= new TransactionPlan();
-  const { transaction } = state;
   const request = new FrameRequest(core, entry);
   const problem = transaction.add(request, map);
   if (problem !== undefined) return problem;
   transaction.isSpanning ||= followsPatterns(core, entry) ||
     !map.isAlone && (mayLeaveShard(request) || lacksKeys(core, entry));
   return undefined;
-}
-
-/** Whether this node queues the client's commands only to send them on. */
-export function isQueuedElsewhere(
-  state: ClientCommands,
-  map: ClusterMap,
-): boolean {
-  return state.transaction!.isSpanning || runsElsewhere(state, map);
 }
 
 /**
@@ -106,7 +87,7 @@ export function isExecElsewhere(
     return false;
   }
   if (state.transaction!.isSpanning) return true;
-  const isElsewhere = isRefused || runsElsewhere(state, map);
+  const isElsewhere = isRefused || state.transaction!.isElsewhere(map);
   // Keys that are watched somewhere else than the transaction runs by now may have
   // changed without anybody noticing.
   const isApart = isElsewhere
@@ -148,27 +129,22 @@ export function runTransaction(
     if (db !== undefined && /^\*\d/.test(start)) client.db = db;
     invalidate?.();
   });
-  pipeline.add(
-    new ForwardedRequest(
-      concatenated(commands),
-      watcher ?? slot!,
-      isRepeatable,
-      {
-        others,
-        replyCount: commands.length,
-        watch: watcher === undefined ? undefined : { unwatchedReply },
-        // Watched keys that have moved count as changed.
-        whenApart: watcher === undefined
-          ? (request) => spanning.instead(state, entries, request)
-          : undefined,
-        changesClient: db !== undefined,
-        sink: (bytes, isComplete) => {
-          if (start.length < 2) start += fromBytes(bytes.subarray(0, 2));
-          sink(bytes, isComplete);
-        },
-      },
-    ),
-  );
+  const details: Details = {
+    others,
+    replyCount: commands.length,
+    watch: watcher === undefined ? undefined : { unwatchedReply },
+    // Watched keys that have moved count as changed.
+    whenApart: watcher === undefined
+      ? (request) => spanning.instead(state, entries, request)
+      : undefined,
+    changesClient: db !== undefined,
+    sink: (bytes, isComplete) => {
+      if (start.length < 2) start += fromBytes(bytes.subarray(0, 2));
+      sink(bytes, isComplete);
+    },
+  };
+  const [bytes, target] = [concatenated(commands), watcher ?? slot!];
+  pipeline.add(new ForwardedRequest(bytes, target, isRepeatable, details));
   // Its next commands depend on the database that it has selected.
   if (db !== undefined) state.replyBehind();
 }
@@ -182,11 +158,8 @@ function queuedCommands(server: Server, client: Client): Uint8Array[] {
   for (const { entry, frame } of client.queue) {
     const isThere = hasFrame && x.frameLoad(frame) !== 0 &&
       inlineFieldset(server.core, client, entry.traits);
-    commands.push(
-      isThere &&
-          (withSource(server, client, entry, sentScripts) ??
-            frameBytes(server.core)) || UNKNOWN,
-    );
+    const whole = isThere && withSource(server, client, entry, sentScripts);
+    commands.push(whole || isThere && frameBytes(server.core) || UNKNOWN);
   }
   if (hasFrame) x.framePop();
   commands.push(frameOf(["EXEC"]));

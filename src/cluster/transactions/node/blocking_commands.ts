@@ -16,13 +16,18 @@ const UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 /** Clients whose last blocking command did not have to wait. Their next one skips the probe. */
 const busyWorkers = new WeakSet<Client>();
 
-/** Resolves to the reply of a unit's one command. Rejects as `run` does, which commits one transaction. */
+/** Commits one transaction. */
+export type Runner = (
+  body: (one: Context) => Promise<Outcome>,
+) => Promise<Outcome>;
+
+/** Resolves to the reply of a unit's one command. Rejects as `run` does. */
 export async function serveBlocking(
   { access, clock, whenSettled }: Server,
   detached: DetachedExecutor,
   { client, queue, untilMs }: Unit,
   waiter: Waiter,
-  run: (body: (context: Context) => Promise<Outcome>) => Promise<Outcome>,
+  run: Runner,
 ): Promise<string> {
   let statement = queue[0] as Statement;
   statement = { ...statement, flags: statement.flags | MAY_BLOCK };

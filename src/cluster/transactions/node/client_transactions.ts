@@ -17,7 +17,7 @@ import { execute } from "../statements/execute.ts";
 import { errorReply, nullArrayReply } from "../statements/resp.ts";
 import { Waiter } from "../waiters.ts";
 import { Batches, type Member, type Replies, type Unit } from "./batches.ts";
-import { serveBlocking } from "./blocking_commands.ts";
+import { type Runner, serveBlocking } from "./blocking_commands.ts";
 import { RelayedScript } from "./relayed_script.ts";
 import { visibleReply } from "./visible_keys.ts";
 
@@ -107,20 +107,15 @@ export class ClientTransactions {
     const job = this.#jobOf(unit.client);
     const waiter = job.waiter = new Waiter(coordinator.newId(), server.clock);
     waiters.set(waiter.id, waiter);
-    const reply = serveBlocking(
-      server,
-      detached,
-      unit,
-      waiter,
-      async (body) => {
-        const outcome = await this.#run(job, body);
-        coordinator.metrics.committed++;
-        return outcome;
-      },
-    ).catch((error) => this.#failure(error, unit)).finally(() => {
-      waiters.delete(waiter.id);
-      for (const channel of waiter.channels) channel.tell("unwait", waiter.id);
+    const run: Runner = (body) => this.#run(job, body).then((outcome) => {
+      coordinator.metrics.committed++;
+      return outcome;
     });
+    const reply = serveBlocking(server, detached, unit, waiter, run)
+      .catch((error) => this.#failure(error, unit)).finally(() => {
+        waiters.delete(waiter.id);
+        for (const one of waiter.channels) one.tell("unwait", waiter.id);
+      });
     const cancel = (): void => {
       job.cancel();
       waiter.end("error");

@@ -11,7 +11,10 @@ import {
   TRANSACTION_MS_MAX,
 } from "../../../base/limits.ts";
 import { TransientMap } from "../../../base/transient_map.ts";
-import type { TransactionLedger } from "../../../persistence/mod.ts";
+import type {
+  DiskDemand,
+  TransactionLedger,
+} from "../../../persistence/mod.ts";
 import {
   type CopyBudget,
   NO_ARGUMENT_ROOM,
@@ -190,7 +193,7 @@ export class Participant {
     if (shared === "all") throw new Refusal("ERR A read needs keys");
     this.#need(false);
     const locks = { shared, exclusive: [], whole: undefined };
-    this.parts.checks.check(locks, []);
+    this.parts.checks.check({ locks, open: [] });
     this.#yield(header, locks);
     const stale = shared.filter((slot) =>
       this.#locks.held.isWritten(slot) || x.slotChangedSince(slot, mark) !== 0
@@ -199,12 +202,8 @@ export class Participant {
     branch.nowMs = clock.nowMs();
     const results = this.#run(branch, request, READ_BATCH_BYTES_MAX);
     if (stale.length === 0) branch.redo.deliver("keymiss");
-    const reply = replyOf("read", {
-      results,
-      stale,
-      mark: x.slotVersionsTick(),
-    });
-    session.replyCommitted(number, reply);
+    const read = { results, stale, mark: x.slotVersionsTick() };
+    session.replyCommitted(number, replyOf("read", read));
   }
 
   /** Tries commands whose replies have to fit both a limit and the memory. */
@@ -212,11 +211,11 @@ export class Participant {
     const { copyBudget, trials } = this.parts;
     if (request.commands.length === 0) return [];
     const unsentBytes = this.parts.unsentBytes();
-    const roomBytes = Math.max(
-      SHORT_REPLY_BYTES,
-      copyBudget.bytesMax - unsentBytes,
+    const roomBytes = copyBudget.bytesMax - unsentBytes;
+    const bytesMax = Math.min(
+      limitBytes,
+      Math.max(SHORT_REPLY_BYTES, roomBytes),
     );
-    const bytesMax = Math.min(limitBytes, roomBytes);
     try {
       return trials.run(branch, request, bytesMax);
     } catch (error) {
@@ -250,7 +249,7 @@ export class Participant {
     const { header, locks } = request;
     const isWriter = locks.exclusive.length > 0 || locks.whole === "exclusive";
     this.#need(isWriter);
-    this.parts.checks.check(locks, request.open);
+    this.parts.checks.check(request);
     if (request.isFirst && !this.branches.has(header.id)) {
       this.#begin(session, request);
     }
@@ -268,7 +267,7 @@ export class Participant {
       branch.waiting = undefined;
       this.#attempt(session, number, header.id, () => {
         this.parts.trials.open.close();
-        this.parts.checks.check(locks, request.open);
+        this.parts.checks.check(request);
         this.#try(branch, number, request);
       });
     };
@@ -346,12 +345,8 @@ export class Participant {
     { kind, id, anchors }: ControlRequest,
   ): void {
     // A vote with a record, and a decision, wait for the disk (T11).
-    const answer = (status: Reply["status"], isRecorded: boolean): void =>
-      session.replyCommitted(
-        number,
-        replyOf(status),
-        isRecorded ? "synced" : undefined,
-      );
+    const answer = (status: Reply["status"], demand?: DiskDemand): void =>
+      session.replyCommitted(number, replyOf(status), demand);
     const answerAfter = (served: Promise<unknown> | undefined): void =>
       void Promise.resolve(served).then((goesOn) =>
         session.reply(number, replyOf(goesOn ? "woke" : "released"))
@@ -364,24 +359,20 @@ export class Participant {
         return branch && this.#stopWaiting(branch);
       case "vote": {
         const status = this.#vote(this.#running(session, id), anchors[0]);
-        return answer(status, status === "prepared");
+        return answer(status, status === "prepared" ? "synced" : undefined);
       }
       case "decide":
         this.#decide(this.#running(session, id), anchors);
         // The only shard that writes loses all of the transaction, or nothing.
         return answer(
           this.#waking.has(id) ? "woke" : "committed",
-          anchors.length > 0,
+          anchors.length > 0 ? "synced" : undefined,
         );
       case "commit":
         if (!this.finish(id, "committed")) throw new Retry(NOT_SERVING);
         // No record means that it is applied only in the shard that had the record.
         this.#needAnchor(anchors);
-        return session.replyCommitted(
-          number,
-          replyOf("committed"),
-          "synced later",
-        );
+        return answer("committed", "synced later");
       case "applied":
         return answerAfter(this.#waking.get(id));
       case "follow":
@@ -392,9 +383,9 @@ export class Participant {
       case "outcome":
         // T7b.
         this.#needAnchor(anchors);
-        if (this.#ledger.decided.has(id)) return answer("committed", true);
+        if (this.#ledger.decided.has(id)) return answer("committed", "synced");
         if (branch?.state === "running") this.#drop(branch);
-        return answer("aborted", false);
+        return answer("aborted");
       case "abort":
         return void this.finish(id, "aborted");
       case "doubt":
@@ -415,7 +406,6 @@ export class Participant {
 
   /** T4, T5. */
   #vote(branch: Branch, decider: number | undefined): Reply["status"] {
-    const { effects } = this.server;
     this.parts.trials.open.close();
     this.#need(branch.hasWrites);
     this.parts.guard.reservations.notePassed(branch.header);
@@ -431,7 +421,7 @@ export class Participant {
     const slots = locks.some((set) => set.whole) ? "all" : [...new Set(named)];
     const redo = pooledLatin1(branch.redo.effects || NO_EFFECTS);
     this.#ledger.prepare({ id, anchor, decider, slots, redo });
-    effects.close();
+    this.server.effects.close();
     branch.state = "prepared";
     return "prepared";
   }
@@ -457,7 +447,6 @@ export class Participant {
 
   /** Applies a transaction's outcome (T7a); false if that has to be repeated later. */
   finish(id: string, outcome: "committed" | "aborted"): boolean {
-    const { effects } = this.server;
     const branch = this.branches.get(id);
     if (branch?.state === "running") this.#drop(branch);
     if (branch === undefined || branch.state === "running") return true;
@@ -466,7 +455,7 @@ export class Participant {
     if (!this.isServing(true)) return false;
     if (outcome === "committed") return this.#apply(branch);
     this.#ledger.resolve(id, outcome);
-    effects.close();
+    this.server.effects.close();
     this.#drop(branch);
     return true;
   }
@@ -553,13 +542,12 @@ export class Participant {
 
   /** Removes the decisions that are finished. */
   flushFinished(): void {
-    const { effects } = this.server;
     if (this.#finished.length === 0 || !this.isServing(true)) return;
     const ids = new Set(this.#finished.splice(0));
     const known = [...ids].filter((id) => this.#ledger.decided.has(id));
     if (known.length === 0) return;
     this.#ledger.forget(known);
-    effects.close();
+    this.server.effects.close();
   }
 
   /** Enforces the bound on locks, and applies what had to wait. */

@@ -128,6 +128,7 @@ export class RelayedScript implements ScriptHost {
   }
 
   async #interpret(statement: Statement): Promise<ScriptResult> {
+    const { clock } = this.server;
     while (this.#isBusy) await this.#yield();
     const found = this.#find(statement);
     if (typeof found === "string") return { reply: found, hasFailed: false };
@@ -144,18 +145,14 @@ export class RelayedScript implements ScriptHost {
         if (proceed() === "suspended") proceed = machine.park();
         else result = this.#resultOf(found, statement.protocol);
       });
-      if (this.server.clock.monotonicMs() > this.#untilMs) {
-        throw new Refusal(TOO_SLOW);
-      }
+      if (clock.monotonicMs() > this.#untilMs) throw new Refusal(TOO_SLOW);
       if (this.#isAwaiting || result !== undefined) {
         const error = await this.#flush(script.name);
         if (error !== undefined) return { reply: error, hasFailed: true };
         if (result !== undefined) return result;
       }
       // This node's own shard answers in microtasks, which let no other client in.
-      if (this.server.clock.monotonicMs() > this.#sliceEndMs) {
-        await this.#yield();
-      }
+      if (clock.monotonicMs() > this.#sliceEndMs) await this.#yield();
       while (this.#isBusy) await this.#yield();
     }
   }
@@ -273,9 +270,8 @@ export class RelayedScript implements ScriptHost {
       ? "ERR Unknown Redis command called from script"
       : admission.forScript(this.caller, entry, rights);
     if (this.#refusal !== undefined) return "here";
-    if (!inlineFieldset(core, this.#client, entry!.traits)) {
-      throw new OutOfMemory();
-    }
+    const hasRoom = inlineFieldset(core, this.#client, entry!.traits);
+    if (!hasRoom) throw new OutOfMemory();
     const own = statementOf(this.#client, entry!, frameTexts(core), rights.db);
     const flags = own.flags | SCRIPTED | (this.#allowsOom ? ALLOWS_OOM : 0);
     const statement = { ...own, flags };

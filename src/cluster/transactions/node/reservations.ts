@@ -116,8 +116,8 @@ export class Reservations implements KeyReservations {
     const inTheWay = slots.filter(isWanted);
     if (own === STARVED && inTheWay.length > 0) {
       this.#hide(STARVED, inTheWay);
-      this.#turnOf(STARVED).untilMs = this.server.clock.monotonicMs() +
-        STARVED_MS;
+      const { clock } = this.server;
+      this.#turnOf(STARVED).untilMs = clock.monotonicMs() + STARVED_MS;
     }
     return inTheWay.length > 0;
   }
@@ -158,9 +158,8 @@ export class Reservations implements KeyReservations {
     publish: () => void,
   ): Promise<void> | undefined {
     const turn = this.#turns.get(waiter);
-    const step = turn &&
-      (this.#stepOf(turn) ??
-        (turn.child ??= this.steps.begin(parent || undefined)));
+    let step = this.#stepOf(turn);
+    if (turn) step ??= turn.child ??= this.steps.begin(parent || undefined);
     const begun = this.steps.publish(id, step, publish);
     return step === undefined ? begun?.ended.promise : undefined;
   }

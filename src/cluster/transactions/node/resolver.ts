@@ -5,7 +5,6 @@
 
 import type { DecidedRecord } from "../../../persistence/mod.ts";
 import type { Channels } from "../channels.ts";
-import type { ControlRequest, Reply } from "../messages.ts";
 import type { Participant } from "./participant.ts";
 import type { ClusterMap } from "../../forwarding/cluster_map.ts";
 import type { Server } from "../../../server/server.ts";
@@ -47,11 +46,8 @@ export class Resolver {
 
   async #askOutcome(id: string): Promise<void> {
     const { ledger } = this.server.get(Storage);
-    const status = await this.#ask(
-      "outcome",
-      id,
-      ledger.prepared.get(id)!.decider,
-    );
+    const { decider } = ledger.prepared.get(id)!;
+    const status = await this.#ask("outcome", id, decider);
     if (status === "committed" || status === "aborted") {
       this.participant.finish(id, status);
     } else this.#dueMs.delete(id);
@@ -75,13 +71,12 @@ export class Resolver {
   }
 
   async #ask(
-    kind: ControlRequest["kind"],
+    kind: "outcome" | "commit",
     id: string,
     anchor: number,
-  ): Promise<Reply["status"] | undefined> {
+  ): Promise<string | undefined> {
     const leader = this.map().leaderOf(anchor);
-    return leader === undefined
-      ? undefined
-      : await this.channels.to(leader)?.control(kind, id, [anchor]);
+    return leader &&
+      await this.channels.to(leader)?.control(kind, id, [anchor]);
   }
 }

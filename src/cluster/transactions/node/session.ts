@@ -21,7 +21,7 @@ interface WatchedKey extends KeyWatcher {
 
 /** Calls back when a restart would find the records that the ledger has now (T11). */
 export function whenRecorded(
-  server: Pick<Server, "config" | "get">,
+  server: Server,
   demand: DiskDemand,
   callback: () => void,
 ): void {
@@ -109,7 +109,8 @@ export class Session {
     const { reservations } = this;
     const slot = this.server.core.slotOf(key);
     const wake = (writer: Client | undefined): boolean => {
-      if (!reservations.take(key, waiter, consumes, writer, this.#onOverdue)) {
+      const overdue = this.#onOverdue;
+      if (!reservations.take(key, waiter, consumes, writer, overdue)) {
         return false;
       }
       watched.isUnseen = true;

@@ -2,7 +2,7 @@
 
 import { UNSETTLED } from "../../forwarding/unavailable.ts";
 import { NOT_SERVING, Retry } from "../errors.ts";
-import type { LockSet, RunRequest } from "../messages.ts";
+import type { RunRequest } from "../messages.ts";
 import type { Server } from "../../../server/server.ts";
 import type { Routing } from "../../node/routing.ts";
 import { Migrations } from "../../../migrate/node/migrations.ts";
@@ -12,6 +12,7 @@ const MOVING = "TRYAGAIN The keys are being migrated to another node";
 /** If locks do not go, such as those of a transaction in doubt, slots open again for as long. */
 const DRAIN_MS = 1000;
 
+type Checked = Pick<RunRequest, "locks" | "open">;
 type Drain = { readonly slots: ReadonlySet<number>; readonly sinceMs: number };
 
 /** Checks that this shard owns the slots of a request, and that they are not moving. */
@@ -62,10 +63,7 @@ export class SlotChecks {
   }
 
   /** Throws `Retry` unless the request's locks may be taken here. */
-  check(
-    { shared, exclusive, whole }: LockSet,
-    open: readonly number[],
-  ): void {
+  check({ locks: { shared, exclusive, whole }, open }: Checked): void {
     const { holds, view } = this.routing;
     if (!view.isOk) throw new Retry("CLUSTERDOWN The cluster is down");
     if (holds.isUnconfirmed) throw new Retry(NOT_SERVING);

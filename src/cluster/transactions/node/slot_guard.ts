@@ -91,9 +91,9 @@ export class SlotGuard implements Hold {
     flags: number,
     slots: readonly number[],
   ): boolean {
-    return client.origin?.locks === undefined &&
-      (this.isLocked(client, entry, flags, slots) ||
-        this.isReserved(client, entry, slots));
+    return !client.origin?.locks &&
+        this.isLocked(client, entry, flags, slots) ||
+      this.isReserved(client, entry, slots);
   }
 
   /** `holdsUp` without locks. Woken clients belong to the step for which slots are reserved. */

@@ -57,11 +57,11 @@ export class Transactions {
     map: () => ClusterMap,
     readonly onDrained: () => void,
   ) {
-    const { clock, core: { x } } = server;
+    const { clock, core: { x }, process, transient } = server;
     const onChange = this.#onChange;
     const self = (): string => routing.view.me;
     const detached = new DetachedExecutor(server);
-    const copyBudget = this.copyBudget = new CopyBudget(server);
+    const copyBudget = this.copyBudget = new CopyBudget(transient, process);
     const channels = this.channels = new Channels({
       connect: (channel) =>
         channel.node === self()
@@ -87,17 +87,9 @@ export class Transactions {
       map,
       newStamp: () => this.guard.locks.newStamp(clock.nowMs()),
     });
-    this.clients = new ClientTransactions(
-      server,
-      detached,
-      this.coordinator,
-    );
-    this.guard = new SlotGuard(
-      server,
-      routing,
-      () => this.#inDoubtCount > 0,
-      onChange,
-    );
+    this.clients = new ClientTransactions(server, detached, this.coordinator);
+    const isInDoubt = (): boolean => this.#inDoubtCount > 0;
+    this.guard = new SlotGuard(server, routing, isInDoubt, onChange);
     const checks = this.#checks = new SlotChecks(server, routing);
     const trials = new Trials(server, detached, routing);
     this.openTrial = trials.open;
@@ -112,14 +104,9 @@ export class Transactions {
         this.#sessions.values().reduce((sum, one) => sum + one.unsentBytes, 0),
     });
     this.#resolver = new Resolver(server, participant, channels, map);
-    links.answer(
-      PREFIXES_QUESTION,
-      () => JSON.stringify(this.clients.prefixes.counts()),
-    );
-    links.answer(
-      SCRIPT_RATES_QUESTION,
-      () => JSON.stringify(this.clients.scripts.rates()),
-    );
+    const { prefixes, scripts } = this.clients;
+    links.answer(PREFIXES_QUESTION, () => JSON.stringify(prefixes.counts()));
+    links.answer(SCRIPT_RATES_QUESTION, () => JSON.stringify(scripts.rates()));
     links.accept(TRANSACTION_FLOWS, (flow, _words, peer) => {
       const session = this.#newSession(peer.node);
       const wire = session.port = new Wire(REPLY, REQUEST, {
@@ -135,15 +122,11 @@ export class Transactions {
     this.server.heapRoom.take(bytes);
 
   #newSession(node: string): Session {
-    const session = new Session(
-      this.server,
-      this.guard.reservations,
-      node,
-      () => {
-        this.#sessions.delete(session);
-        this.participant.abandon(session);
-      },
-    );
+    const { guard: { reservations }, server } = this;
+    const session = new Session(server, reservations, node, () => {
+      this.#sessions.delete(session);
+      this.participant.abandon(session);
+    });
     this.#sessions.add(session);
     return session;
   }
@@ -242,14 +225,12 @@ export class Transactions {
   };
 
   readonly #sweep = (): void => {
-    const { clock } = this.server;
-    const { ledger } = this.server.get(Storage);
-    const participant = this.participant;
-    const nowMs = clock.monotonicMs();
+    const { guard: { reservations }, participant, server } = this;
+    const { ledger } = server.get(Storage);
+    const nowMs = server.clock.monotonicMs();
     this.#timer = undefined;
     participant.sweep(nowMs);
     this.#resolver.sweep(nowMs);
-    const { reservations } = this.guard;
     reservations.sweep(nowMs);
     const isBusy = participant.branches.size > 0 || reservations.isAny ||
       (participant.isLeading && ledger.decided.size > 0);

@@ -307,14 +307,9 @@ export class Trials {
     this.#wait = undefined;
     this.#messages = [];
     keyspace.isQuiet = (flags & QUIET) !== 0;
-    const [client, handler] = [this.#client, isBlind ? recordOnly : undefined];
-    const reply = this.detached.run(
-      client,
-      entry,
-      bytesMax,
-      undefined,
-      handler,
-    );
+    const handler = isBlind ? recordOnly : undefined;
+    const reply = this.detached
+      .run(this.#client, entry, bytesMax, undefined, handler);
     if (reply === undefined) throw new Refusal(TOO_LARGE);
     if (!heapRoom.take(reply.length)) throw new OutOfMemory();
     if (invoker.resourceFailures === resourceFailures) return reply;
@@ -333,13 +328,8 @@ export class Trials {
       lastArgument: call.argText(call.argc - 1),
     };
     for (const index of options.keys) {
-      session!.register(
-        header.waiter,
-        call.db,
-        call.argText(index),
-        options,
-        consumes,
-      );
+      const key = call.argText(index);
+      session!.register(header.waiter, call.db, key, options, consumes);
     }
     options.onTimeout(call.reply);
   }

@@ -29,9 +29,8 @@ export function visibleReply(
   if (name === "bless|scan") return errorReply(FORBIDDEN_KEY);
   if (name === "randomkey") {
     const key = bulkOf(reply);
-    return key === undefined || isVisible(key)
-      ? reply
-      : errorReply(FORBIDDEN_KEY);
+    const isHidden = key !== undefined && !isVisible(key);
+    return isHidden ? errorReply(FORBIDDEN_KEY) : reply;
   }
   const filtered = (array: string): string => {
     const kept = elementsOf(array).filter((one) => isVisible(bulkOf(one)!));

@@ -4,14 +4,12 @@
  * then plans, tries and logs one instead of one for each client.
  */
 
-import type { Policy } from "../../../framework/forwarding_policy.ts";
+import type { Groups } from "../../forwarding/plan.ts";
 import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
 import type { Context, Key, Outcome } from "./context.ts";
 import { elementEnd, isError, lineOf } from "./resp.ts";
-
-type Groups = Extract<Policy, { readonly kind: "groups" }>;
 
 /** The pieces of one or more statements, and the way from the pieces' replies to theirs. */
 export interface Split {
@@ -94,9 +92,8 @@ export class Coalesced {
           const statement = { name, args: [word], db, protocol, flags };
           const slots: number[] = [];
           pieces.push({ shard, command: { statement, slots } });
-          shares.push(
-            byShard[shard] = { args: statement.args, slots, reply: "", at: 0 },
-          );
+          byShard[shard] = { args: statement.args, slots, reply: "", at: 0 };
+          shares.push(byShard[shard]);
         }
         const share = byShard[shard];
         for (const end = at + size; at < end; at++) share.args.push(args[at]);
@@ -117,9 +114,8 @@ export class Coalesced {
     const { joining } = this.policy;
     const error = results.find(({ reply }) => isError(reply));
     if (error !== undefined || joining === "first") {
-      return this.statements.map(() => ({
-        reply: (error ?? results[0]).reply,
-      }));
+      const { reply } = error ?? results[0];
+      return this.statements.map(() => ({ reply }));
     }
     if (joining !== "places") {
       const counts = results.map(({ reply }) => Number(lineOf(reply)));

@@ -8,7 +8,7 @@ import {
   FLAG_BITS,
 } from "../../../framework/entries.ts";
 import { getKeys } from "../../../framework/key_positions.ts";
-import { NOBODY } from "../../forwarding/plan.ts";
+import { NOBODY } from "../../forwarding/cluster_map.ts";
 import { Retry } from "../errors.ts";
 import type { LockMode, Result, Wait } from "../messages.ts";
 import {
@@ -110,10 +110,8 @@ export function derived(
 }
 
 /** The outcome of a statement that one command has decided. */
-export function outcomeOf(
-  statement: Statement,
-  { reply, wait }: Result,
-): Outcome {
+export function outcomeOf(statement: Statement, result: Result): Outcome {
+  const { reply, wait } = result;
   return { reply, wait: wait && { ...wait, statement } };
 }
 

@@ -3,7 +3,7 @@
 import { fromBytes, toBytes } from "../../../base/byte_string.ts";
 import { fanOut } from "../../forwarding/fan_out.ts";
 import type { FanOutPlan } from "../../forwarding/plan.ts";
-import type { Subrequests } from "../../forwarding/subrequests.ts";
+import type { Shards } from "../../forwarding/subrequests.ts";
 import type { Statement } from "../statement.ts";
 import { Coalesced, type Split } from "./coalesce.ts";
 import {
@@ -52,10 +52,8 @@ export async function execute(
   const outcomes: Outcome[] = [];
   const round: Split[] = [];
   const runRound = async (isEnd: boolean): Promise<void> => {
-    const results = await transaction.run(
-      round.flatMap(({ pieces }) => pieces),
-      isEnd,
-    );
+    const all = round.flatMap(({ pieces }) => pieces);
+    const results = await transaction.run(all, isEnd);
     let at = 0;
     for (const { pieces, join } of round.splice(0)) {
       for (const one of join(results.slice(at, at += pieces.length))) {
@@ -137,7 +135,7 @@ async function runEverywhere(
   await transaction.lockWhole(context.modeOf(statement));
   // The transaction has one round at a time.
   let turn: Promise<unknown> = Promise.resolve();
-  const run: Subrequests["run"] = (slot, words) => {
+  const run: Shards["run"] = (slot, words) => {
     const args = words.map((word) =>
       typeof word === "string" ? word : fromBytes(word)
     );
@@ -155,6 +153,6 @@ async function runEverywhere(
   };
   const plan = facts.entryOf(statement).traits.forwarding as FanOutPlan;
   const command = statement.args.map(toBytes);
-  const reply = await fanOut(plan, command, map, { run }, random);
+  const reply = await fanOut(plan, command, { map, run }, random);
   return { reply: fromBytes(reply) };
 }

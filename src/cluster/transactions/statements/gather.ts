@@ -183,12 +183,12 @@ function isPlaceholder([, , , payload]: readonly string[]): boolean {
 }
 
 /** The arguments of SORT's options, by which they are skipped. */
-const SORT_OPTIONS: Readonly<Record<string, number>> = {
-  limit: 2,
-  store: 1,
-  by: 1,
-  get: 1,
-};
+const SORT_OPTIONS = new Map([
+  ["limit", 2],
+  ["store", 1],
+  ["by", 1],
+  ["get", 1],
+]);
 
 /** The patterns of SORT's BY and GET that a cluster confines to the slot of the key. */
 export function sortPatternsOf(
@@ -210,7 +210,7 @@ export function sortLookupsOf(
     const isPattern = option === "get" ||
       option === "by" && args[at + 1].includes("*");
     if (isPattern) patterns.push([option, args[at + 1]]);
-    if (Object.hasOwn(SORT_OPTIONS, option)) at += SORT_OPTIONS[option];
+    at += SORT_OPTIONS.get(option) ?? 0;
   }
   return patterns;
 }

@@ -101,11 +101,8 @@ export const moveInLists: Strategy = async (context, statement, keys) => {
 /** SMOVE */
 export const moveInSets: Strategy = async (context, statement, keys) => {
   const [, source, destination, member] = statement.args;
-  const { finish, isPossible, outcome } = await evaluate(
-    context,
-    statement,
-    keys,
-  );
+  const move = await evaluate(context, statement, keys);
+  const { finish, isPossible, outcome } = move;
   if (!isPossible) return outcome;
   if (outcome.reply !== ":1\r\n") return await finish("set");
   const removal = ["srem", source, member];

@@ -42,20 +42,16 @@ export const popFirst: Strategy = async (context, statement, keys) => {
   const { transaction } = context;
   if (keys.at(-1)!.index === statement.args.length - 1) {
     // It lacks its last argument, and its handler says so before it reads a key.
-    const [result] = await transaction.run([
-      context.piece(statement, [keys[0]]),
-    ]);
-    return outcomeOf(statement, result);
+    const piece = context.piece(statement, [keys[0]]);
+    return outcomeOf(statement, (await transaction.run([piece]))[0]);
   }
   const existing = await transaction.run(
     keys.map((key) => context.on(statement, key, ["exists", key.name])),
   );
   const first = keys.find((_, at) => existing[at].reply !== ":0\r\n");
   const groups = first === undefined ? context.byShard(keys) : [[first]];
-  const [result] = await transaction.run(
-    piecesOf(context, statement, groups, 1, keys),
-  );
-  return outcomeOf(statement, result);
+  const pieces = piecesOf(context, statement, groups, 1, keys);
+  return outcomeOf(statement, (await transaction.run(pieces))[0]);
 };
 
 /** XREAD and XREADGROUP: each stream is read by itself, and an error undoes the others. */
@@ -90,10 +86,8 @@ export const readStreams: Strategy = async (context, statement, keys) => {
     ...args.slice(0, options.length + keys.length),
     ...waits.map(({ lastArgument }) => lastArgument),
   ];
-  const againMs = waits.reduce(
-    (least, one) => Math.min(least, one.againMs ?? Infinity),
-    Infinity,
-  );
+  const againMs = waits.map((one) => one.againMs ?? Infinity)
+    .reduce((least, ms) => Math.min(least, ms));
   const next = { ...statement, args: fixed };
   return { reply: replies[0], wait: { ...waits[0], againMs, statement: next } };
 };
@@ -117,7 +111,7 @@ async function readAgain(
   counts: readonly number[],
 ): Promise<string> {
   const { transaction } = context;
-  const { args, flags } = statement;
+  const [{ args }, flags] = [statement, statement.flags & ~MAY_BLOCK];
   const options = args.slice(0, keys[0].index - 1);
   const read = context.facts.mayWrite(statement)
     ? keys
@@ -130,10 +124,7 @@ async function readAgain(
     // The last COUNT overrides one that the client has given.
     const count = String(counts[at] || 1);
     const own = [...options, "COUNT", count, "STREAMS", key.name, id];
-    return context.piece(
-      { ...statement, args: own, flags: flags & ~MAY_BLOCK },
-      [key],
-    );
+    return context.piece({ ...statement, args: own, flags }, [key]);
   }));
   const replies = results.map(({ reply }) => reply);
   const error = replies.find(isError);

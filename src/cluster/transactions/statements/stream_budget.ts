@@ -14,7 +14,14 @@ export function entriesWithinBudget(
   options: readonly string[],
   replies: readonly string[],
 ): number[] | undefined {
-  let { entries, bytes } = budgetOf(options);
+  let [entries, bytes] = [Infinity, Infinity];
+  for (let at = 1; at < options.length; at++) {
+    const option = lowerCase(options[at]);
+    // The names of a group and a consumer may be any word.
+    if (option === "group") at += 2;
+    else if (option === "maxcount") entries = Number(options[++at]);
+    else if (option === "maxsize") bytes = Number(options[++at]);
+  }
   if (entries === Infinity && bytes === Infinity) return undefined;
   const counts: number[] = [];
   let isCut = false;
@@ -33,20 +40,6 @@ export function entriesWithinBudget(
     counts.push(count);
   }
   return isCut ? counts : undefined;
-}
-
-function budgetOf(
-  options: readonly string[],
-): { entries: number; bytes: number } {
-  const budget = { entries: Infinity, bytes: Infinity };
-  for (let at = 1; at < options.length; at++) {
-    const option = lowerCase(options[at]);
-    // The names of a group and a consumer may be any word.
-    if (option === "group") at += 2;
-    else if (option === "maxcount") budget.entries = Number(options[++at]);
-    else if (option === "maxsize") budget.bytes = Number(options[++at]);
-  }
-  return budget;
 }
 
 /** The entries in the reply about one stream. */

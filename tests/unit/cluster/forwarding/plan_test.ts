@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { fromText } from "../../../../src/base/byte_string.ts";
+import { NOBODY } from "../../../../src/cluster/forwarding/cluster_map.ts";
 import {
-  type Division,
-  NOBODY,
   plan,
   type Request,
   TransactionPlan,
@@ -15,7 +14,7 @@ import type {
 import { COMMAND_TABLE } from "../../../../src/composition/mod.ts";
 
 /** Slots 0 to 9 belong to shard 0, which is this node's, and so on; from 90 on to nobody. */
-const DIVISION: Division = {
+const DIVISION = {
   ownerOf: (slot) => slot < 90 ? Math.floor(slot / 10) : NOBODY,
   shardCount: 9,
   own: 0,
