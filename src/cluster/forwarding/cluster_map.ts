@@ -98,10 +98,4 @@ export class ClusterMap {
     const { id, leader } = this.sources.shards[target];
     return this.places.find((place) => place.id === id)?.slot ?? leader;
   }
-
-  /** Nodes that lead no shard with slots. */
-  replicas(): readonly string[] {
-    const leaders = this.places.map(({ slot }) => this.leaderOf(slot));
-    return [...this.nodes].filter((node) => !leaders.includes(node));
-  }
 }

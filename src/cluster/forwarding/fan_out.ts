@@ -50,7 +50,10 @@ export async function fanOut(
 
 /** They are not waited for: one may be down. */
 function tellReplicas({ map, run }: Shards, command: Words): void {
-  for (const node of map.replicas()) run(node, command).catch(() => {});
+  const leaders = new Set(map.places.map(({ slot }) => map.leaderOf(slot)));
+  for (const node of map.nodes.difference(leaders)) {
+    run(node, command).catch(() => {});
+  }
 }
 
 /** The nearest shard checks and runs the command, and the catalog takes it to the others. */

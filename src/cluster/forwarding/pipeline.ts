@@ -59,6 +59,8 @@ export class ForwardedRequest implements ByteRange {
   isPlain: boolean;
   /** Its bytes are borrowed, and no later request has them too. */
   ownsBytes = false;
+  /** That of its one key. */
+  fingerprint: number | undefined = undefined;
   /** Present once it has a place in a wave. */
   part: Part<ForwardedRequest> | undefined = undefined;
 

@@ -64,7 +64,10 @@ export class Batcher<Member extends { readonly weight: number }> {
   readonly #start = (): void => {
     const { parts, parts: { coordinator, gathering } } = this;
     this.#isDue = false;
-    if (this.#queue.length === 0 || gathering.holds(this.#hasRest)) return;
+    if (this.#queue.length === 0) return;
+    if (gathering.holds(coordinator.parts.map().shardCount, this.#hasRest)) {
+      return;
+    }
     this.#startMs = coordinator.parts.clock.monotonicMs();
     this.#hasRest = false;
     if (this.#startMs < this.#pausedUntilMs) {

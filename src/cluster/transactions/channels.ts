@@ -11,8 +11,8 @@ import {
 } from "./messages.ts";
 import type { Port, WireEvents } from "./wire.ts";
 
-/** Takes a reply; undefined if the channel was lost before it came. */
-type ReplyCallback = (reply: Reply | undefined) => void;
+/** A request without a reply. It takes undefined if the channel is lost first. */
+type Asked = { take(reply?: Reply): void; claim: ReplyClaim | undefined };
 
 /** Dependencies of {@linkcode Channels}. */
 export interface ChannelsParts {
@@ -31,10 +31,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
   /** The participant's latest mark (T12). All slots have changed since 0. */
   mark = 0;
   port!: Port<Request>;
-  readonly #asked = new TransientMap<
-    number,
-    { readonly take: ReplyCallback; readonly claim: ReplyClaim | undefined }
-  >();
+  readonly #asked = new TransientMap<number, Asked>();
   #lastNumber = 0;
 
   constructor(readonly parts: ChannelsParts, readonly node: string) {}
@@ -43,7 +40,7 @@ export class Channel implements WireEvents<Numbered<Reply>> {
    * Sends a request. `take` is called once, and never within this call.
    * @param claim has to find room for a long reply
    */
-  ask(message: Request, take: ReplyCallback, claim?: ReplyClaim): void {
+  ask(message: Request, take: Asked["take"], claim?: ReplyClaim): void {
     if (this.isLost) return queueMicrotask(() => take(undefined));
     const number = ++this.#lastNumber;
     this.#asked.set(number, { take, claim });

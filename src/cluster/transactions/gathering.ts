@@ -21,7 +21,7 @@ const WAIT_FACTOR = 3;
 const WEIGHT = 1 / 16;
 /** Fewer clients are served sooner one by one. */
 const CLIENTS_MIN = 6;
-/** So many share the fixed costs well enough. */
+/** So many share the fixed costs well enough, or one for each shard. */
 const BATCH_CLIENTS = 32;
 /** A batch begins when it has this multiple of the clients that are still expected. */
 const QUORUM_FACTOR = 8;
@@ -116,9 +116,10 @@ export class Gathering {
    * Whether the next batch waits for more clients. If not, it has to begin now.
    * @param isUrgent it has members that are late already
    */
-  holds(isUrgent: boolean = false): boolean {
+  holds(shardCount: number, isUrgent: boolean = false): boolean {
     const waiting = this.#waiting;
     const { length } = waiting;
+    const fullCount = Math.max(BATCH_CLIENTS, shardCount);
     const mayWait = !isUrgent && !this.#isUrgent;
     this.#isUrgent = false;
     if (length === 0) return false;
@@ -126,7 +127,7 @@ export class Gathering {
     const expected = this.#countExpected(nowMs);
     const isWorthIt = this.#gapMs <= this.#gapMsMax &&
       length + expected >= CLIENTS_MIN &&
-      length < Math.min(BATCH_CLIENTS, QUORUM_FACTOR * expected);
+      length < Math.min(fullCount, QUORUM_FACTOR * expected);
     const hasTime = nowMs - this.#sinceMs <= WAIT_FACTOR * this.#serviceMs &&
       this.#paidMs - nowMs <= DEBT_MS_MAX;
     if (mayWait && isWorthIt && hasTime) {
@@ -140,9 +141,7 @@ export class Gathering {
       if (timing.state !== "waiting") continue;
       timing.state = "sent";
       timing.sentMs = nowMs;
-      if (this.#expected.length < 4 * BATCH_CLIENTS) {
-        this.#expected.push(timing);
-      }
+      if (this.#expected.length < 4 * fullCount) this.#expected.push(timing);
     }
     return false;
   }

@@ -10,6 +10,8 @@
 import { assert } from "../../base/assert.ts";
 import { defer } from "../../base/defer.ts";
 import { SLOT_COUNT } from "../../base/slot_ranges.ts";
+import type { Core } from "../../core/mod.ts";
+import type { CommandEntry } from "../../framework/entries.ts";
 import type { Age, LockSet } from "./messages.ts";
 
 const STAMPS_PER_MS = 100;
@@ -64,12 +66,16 @@ export interface LockOwner {
   wound(): void;
 }
 
-/** A place in the queue. */
-export interface LockWaiter {
-  readonly age: Age;
+/** Locks that are held or wanted. */
+interface Claim {
   readonly locks: LockSet;
-  /** The transaction that gets the locks; undefined for a command. */
+  /** Undefined for a command. */
   readonly owner: LockOwner | undefined;
+}
+
+/** A place in the queue. */
+export interface LockWaiter extends Claim {
+  readonly age: Age;
   /** Called outside any turn, when the locks are granted or the command may run. */
   proceed(): void;
 }
@@ -87,16 +93,26 @@ function isOlder(one: Age, other: Age): boolean {
   return one.stamp < other.stamp;
 }
 
+/** An even number that stands for a key, unless its command may reach others in its slot. */
+export function fingerprintOf(
+  { x }: Core,
+  { spec }: CommandEntry,
+  ptr: number,
+  length: number,
+): number | undefined {
+  return spec.group === "timeseries"
+    ? undefined
+    : x.crc32c(0, ptr, length) >>> 3 << 1;
+}
+
 /** Grants and releases locks, and moves the queue up. */
 export class LockTable {
   readonly held: LockCounts = new LockCounts();
   readonly pinned: LockCounts = new LockCounts();
   /** How often a transaction or a command has had to queue. */
   waitCount = 0;
-  /** The locks that the queue asks for, and those of the waiter that is joining it. */
-  readonly #wanted = new LockCounts();
-  readonly #joining = new LockCounts();
-  readonly #owners: LockOwner[] = [];
+  readonly #scratch = new LockCounts();
+  #granted: Claim[] = [];
   #queue: LockWaiter[] = [];
   #isPassDue = false;
   #lastStamp = 0;
@@ -117,34 +133,44 @@ export class LockTable {
     this.#lastStamp = Math.max(this.#lastStamp, stamp);
   }
 
-  /** Whether any lock but those of `own` conflicts with these. */
-  blocks(locks: LockSet, own?: LockOwner): boolean {
-    const { held } = this;
-    if (!held.conflicts(locks)) return false;
-    for (const set of own?.locks ?? []) held.add(set, -1);
-    const isBlocked = held.conflicts(locks);
-    for (const set of own?.locks ?? []) held.add(set, 1);
-    return isBlocked;
+  /** Those of others that conflict with a claim. Keys count only among pipelines, and among transactions. */
+  #against({ locks, owner }: Claim, claims: readonly Claim[]): Claim[] {
+    if (claims.length === 0) return [];
+    let keys: Set<number> | undefined;
+    const meets = (key: number): boolean =>
+      (keys ??= new Set(locks.keys)).has(key | 1) || keys.has(key ^ 1);
+    this.#scratch.add(locks, 1);
+    const found = claims.filter((one) =>
+      one.owner !== owner && this.#scratch.conflicts(one.locks) &&
+      (!locks.keys || one.owner?.pins !== owner!.pins ||
+        (one.locks.keys?.some(meets) ?? true))
+    );
+    this.#scratch.add(locks, -1);
+    return found;
+  }
+
+  /** Whether any lock but those of `owner` conflicts with these. */
+  blocks(locks: LockSet, owner?: LockOwner): boolean {
+    return this.held.conflicts(locks) &&
+      this.#against({ locks, owner }, this.#granted).length > 0;
   }
 
   /** Whether a transaction would not have to queue for these locks. */
   isFree(locks: LockSet, owner: LockOwner): boolean {
-    return !this.blocks(locks, owner) && !this.#wanted.conflicts(locks);
+    return !this.blocks(locks, owner) &&
+      this.#against({ locks, owner }, this.#queue).length === 0;
   }
 
   /** Grants locks without a check: they are free, or those of a prepared record (T5b). */
   grant(owner: LockOwner, locks: LockSet): void {
-    if (locks.shared.length + locks.exclusive.length === 0 && !locks.whole) {
-      return;
-    }
-    if (owner.locks.push(locks) === 1) this.#owners.push(owner);
+    if (!locks.shared.length && !locks.exclusive.length && !locks.whole) return;
+    owner.locks.push(locks);
+    this.#granted.push({ locks, owner });
     this.#count(owner, locks, 1);
   }
 
   release(owner: LockOwner): void {
-    if (owner.locks.length > 0) {
-      this.#owners.splice(this.#owners.indexOf(owner), 1);
-    }
+    this.#granted = this.#granted.filter((one) => one.owner !== owner);
     for (const locks of owner.locks.splice(0)) this.#count(owner, locks, -1);
     this.#schedulePass();
   }
@@ -156,21 +182,16 @@ export class LockTable {
   }
 
   enqueue(waiter: LockWaiter): void {
-    const { age, locks, owner } = waiter;
+    const { age } = waiter;
     const before = this.#queue.findLastIndex((one) => !isOlder(age, one.age));
     this.#queue.splice(before + 1, 0, waiter);
-    this.#wanted.add(locks, 1);
     this.waitCount++;
+    const holders = this.#against(waiter, this.#granted);
     // Only younger waiters may be in its way.
-    if (!this.blocks(locks, owner)) return this.#schedulePass();
-    const joining = this.#joining;
-    joining.add(locks, 1);
-    for (const holder of this.#owners) {
-      const isInTheWay = isOlder(age, holder.header) &&
-        holder.locks.some((set) => joining.conflicts(set));
-      if (isInTheWay) holder.wound();
+    if (holders.length === 0) this.#schedulePass();
+    for (const { owner } of holders) {
+      if (isOlder(age, owner!.header)) owner!.wound();
     }
-    joining.add(locks, -1);
   }
 
   /** Takes a waiter out of the queue; false if it is not there. */
@@ -178,7 +199,6 @@ export class LockTable {
     const at = this.#queue.indexOf(waiter);
     if (at < 0) return false;
     this.#queue.splice(at, 1);
-    this.#wanted.add(waiter.locks, -1);
     this.#schedulePass();
     return true;
   }
@@ -196,16 +216,12 @@ export class LockTable {
       if (!this.blocks(waiter.locks) && this.cancel(waiter)) waiter.proceed();
     }
     const ready: LockWaiter[] = [];
-    for (const { locks } of this.#queue) this.#wanted.add(locks, -1);
-    this.#queue = this.#queue.filter((waiter) => {
+    for (const waiter of this.#queue.splice(0)) {
       const { locks, owner } = waiter;
-      if (owner !== undefined && this.isFree(locks, owner)) {
-        this.grant(owner, locks);
-        return !ready.push(waiter);
-      }
-      this.#wanted.add(locks, 1);
-      return true;
-    });
+      const isNext = owner !== undefined && this.isFree(locks, owner);
+      if (isNext) this.grant(owner, locks);
+      (isNext ? ready : this.#queue).push(waiter);
+    }
     for (const waiter of ready) waiter.proceed();
     this.listener.onReleased();
   };

@@ -32,6 +32,8 @@ export interface LockSet {
   readonly exclusive: readonly number[];
   /** A lock on every slot. */
   readonly whole: LockMode | undefined;
+  /** If only some keys of the slots are needed (T1): their fingerprints, which are odd if written. */
+  readonly keys?: readonly number[] | undefined;
 }
 
 /** Orders those who want the same lock (T2): by the stamp, and then by the ID. */
@@ -224,6 +226,7 @@ const run = record<RunRequest>({
     shared: slots,
     exclusive: slots,
     whole: oneOf(undefined, "shared", "exclusive"),
+    keys: optional(list(count)),
   }),
   open: slots,
   round: count,

@@ -52,10 +52,8 @@ export class RedoLog {
 
   /** Delivers the messages, in order, or only the notifications of one class. */
   deliver(only?: EventClass): void {
-    for (const { messages } of this.#entries) {
-      for (const { eventClass, deliver } of messages) {
-        if (only === undefined || eventClass === only) deliver();
-      }
+    for (const one of this.#entries.flatMap(({ messages }) => messages)) {
+      if (only === undefined || one.eventClass === only) one.deliver();
     }
   }
 }

@@ -58,6 +58,7 @@ class Branch {
   shared: number[] = [];
   exclusive: number[] = [];
   whole: LockMode | undefined = undefined;
+  keys: number[] = [];
   commands: Command[] = [];
   /** The participant's anchor, which its first reply has named. */
   anchor: number | undefined = undefined;
@@ -98,15 +99,17 @@ export class Transaction {
     return this.parts.header.id;
   }
 
-  /** Has the next round lock a slot, at its owner and at the target of its migration. */
-  lock(slot: number, mode: LockMode): void {
+  /** Has the next round lock a slot or one key of it, at its owner and at the target of its migration. */
+  lock(slot: number, mode: LockMode, fingerprint?: number): void {
     const owner = this.map.ownerOf(slot);
     if (owner === NOBODY) throw new Retry(UNSERVED);
     if (this.parts.kind === "read") return;
     const held = this.#locked.get(slot);
     if (held === mode || held === "exclusive") return;
-    this.#locked.set(slot, mode);
-    this.#branch(owner)[mode].push(slot);
+    const branch = this.#branch(owner);
+    if (fingerprint === undefined) this.#locked.set(slot, mode);
+    else branch.keys.push(fingerprint + Number(mode === "exclusive"));
+    branch[mode].push(slot);
     const target = this.map.targetOf(slot);
     if (target !== NOBODY) this.#branch(target)[mode].push(slot);
   }
@@ -179,14 +182,17 @@ export class Transaction {
       const { shard, shared, exclusive, whole, commands, rollBackTo } = branch;
       const isFirst = branch.channel === undefined;
       const channel = branch.channel ??= channelTo(map.leaderOfShard(shard));
-      [branch.shared, branch.exclusive, branch.commands] = [[], [], []];
+      const isByKey = branch.keys.length === shared.length + exclusive.length;
+      const keys = isByKey && !whole ? branch.keys : undefined;
+      [branch.shared, branch.exclusive] = [[], []];
+      [branch.keys, branch.commands] = [[], []];
       branch.whole = branch.rollBackTo = undefined;
       return {
         kind,
         header,
         isFirst,
         isWounded: this.#isWounded,
-        locks: { shared, exclusive, whole },
+        locks: { shared, exclusive, whole, keys },
         open: map.hasOpenSlots
           ? [...shared, ...exclusive].filter((one) => map.targetOf(one) >= 0)
           : [],

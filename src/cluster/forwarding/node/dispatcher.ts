@@ -75,7 +75,7 @@ export class Dispatcher {
 
   readonly #sendDue = (): void => {
     this.#isDue = false;
-    if (this.#gathering.holds()) return;
+    if (this.#gathering.holds(this.coordinator.parts.map().shardCount)) return;
     const pipelines = this.#due;
     this.#due = [];
     for (const shares of this.#sharesOf(pipelines).values()) Share.send(shares);
@@ -87,9 +87,9 @@ export class Dispatcher {
       // The slots of a wave may have moved since it was formed.
       ready = pipelines.filter(({ wave }) =>
         wave.every(({ node, requests }) =>
-          requests.every(({ target, isRepeatable }) => {
+          requests.every(({ fingerprint, isRepeatable, target }) => {
             const mode = isRepeatable ? "shared" : "exclusive";
-            transaction.lock(target as number, mode);
+            transaction.lock(target as number, mode, fingerprint);
             return transaction.map.leaderOf(target as number) === node;
           })
         )
@@ -100,11 +100,8 @@ export class Dispatcher {
     ready = ready.filter(({ wave }) =>
       wave.every(({ node }) => this.sessions.reaches(node))
     );
-    if (ready.length < pipelines.length) {
-      for (const one of new Set(pipelines).difference(new Set(ready))) {
-        one.sendInRuns();
-      }
-    }
+    const sent = new Set(ready);
+    for (const one of pipelines) if (!sent.has(one)) one.sendInRuns();
     const byNode = this.#sharesOf(ready);
     for (const shares of byNode.values()) {
       Share.send(shares, { id: locked.id, count: 0 });

@@ -31,6 +31,7 @@ import {
   SCRIPT_LOCKED,
   type Verdict,
 } from "../../../server/execution/admission_rule.ts";
+import { fingerprintOf } from "../../transactions/lock_table.ts";
 import type { Transactions } from "../../transactions/node/transactions.ts";
 import { ClientCommands } from "./client_commands.ts";
 import { isClusterTool, observeOpening } from "./cluster_tools.ts";
@@ -177,7 +178,7 @@ export class Forwarding implements Hold {
     if (isNeverForwarded(client) || this.routing.formatError) return refusal;
     const map = this.map;
     if (refusal?.startsWith(DOWN)) return refusal;
-    if (client.isDirect) return this.#directVerdict(client, entry, refusal);
+    if (client.isDirect) return this.#forDirect(client, entry, refusal);
     if (client.queues(entry)) {
       const queued = this.#planOf(client);
       const problem = queueRefusal(this.server.core, queued, entry, map);
@@ -192,7 +193,7 @@ export class Forwarding implements Hold {
         : undefined;
     }
     if (entry.traits.watch === "begins") {
-      return this.#watchVerdict(client, entry, refusal);
+      return this.#forWatch(client, entry, refusal);
     }
     // Even in a single shard, only a transaction may follow patterns to other slots.
     if (
@@ -238,11 +239,7 @@ export class Forwarding implements Hold {
    * On a direct port clients find the shards themselves. Only a command that their libraries
    * would split, such as MGET over several shards, is a transaction for them.
    */
-  #directVerdict(
-    client: Client,
-    entry: CommandEntry,
-    refusal: string | undefined,
-  ): Verdict {
+  #forDirect(client: Client, entry: CommandEntry, refusal?: string): Verdict {
     const isSplittable = entry.traits.forwarding?.kind === "groups";
     if (refusal === undefined || client.inMulti || !isSplittable) {
       return refusal;
@@ -306,11 +303,7 @@ export class Forwarding implements Hold {
   }
 
   /** @param refusal why the keys cannot be watched here */
-  #watchVerdict(
-    client: Client,
-    entry: CommandEntry,
-    refusal: string | undefined,
-  ): Verdict {
+  #forWatch(client: Client, entry: CommandEntry, refusal?: string): Verdict {
     const map = this.map;
     const request = new FrameRequest(this.server.core, entry);
     this.#plan = plan(request, map);
@@ -388,6 +381,9 @@ export class Forwarding implements Hold {
     );
     request.end = length;
     request.ownsBytes = isPlain;
+    request.fingerprint = isPlain
+      ? fingerprintOf(core, entry, core.argPtr(1), core.argLength(1))
+      : undefined;
     pipeline.add(request);
     if (isPlain && lane.left > 0) readAhead(this.server, client, pipeline);
     this.#noteCopied(state);
@@ -510,11 +506,9 @@ export class Forwarding implements Hold {
 const NONE: readonly number[] = [];
 
 /** Whether a client's commands are never sent on: other nodes find their way themselves. */
-function isNeverForwarded(
-  { isListeningOnly, isMaster, isMonitor, isReplica, origin }: Client,
-): boolean {
-  return origin !== undefined || isReplica || isMaster || isMonitor ||
-    isListeningOnly;
+function isNeverForwarded(client: Client): boolean {
+  return client.origin !== undefined || client.isReplica || client.isMaster ||
+    client.isMonitor || client.isListeningOnly;
 }
 
 /** Errors of a cluster that is down begin so. */

@@ -104,10 +104,8 @@ export function frameBytes(
     const length = core.argLength(i) >>> 0;
     const start = core.argPtr(i) >>> 0;
     at = writeHeader(bytes, at, BULK, length);
-    at = writeLineEnd(
-      bytes,
-      copyBytes(core.u8, start, start + length, bytes, at),
-    );
+    at = copyBytes(core.u8, start, start + length, bytes, at);
+    at = writeLineEnd(bytes, at);
   }
   return bytes;
 }

@@ -13,6 +13,7 @@ import { ARRAY } from "../../../base/resp/encoder.ts";
 import type { Client } from "../../../framework/client.ts";
 import { type CommandEntry, FLAG_BITS } from "../../../framework/entries.ts";
 import { isArityWrong } from "../../../server/execution/malformed.ts";
+import { fingerprintOf } from "../../transactions/lock_table.ts";
 import { ForwardedRequest, type Pipeline } from "../pipeline.ts";
 import type { Server } from "../../../server/server.ts";
 
@@ -54,10 +55,12 @@ export function readAhead(
     const count = x.parse(parser, query + end, limit - end);
     const id = count < 2 ? -1 : x.nameFind();
     if (id < 0 || !isPlain(server, client, entries[id], count)) break;
-    const slot = x.keySlot(core.argPtr(1), core.argLength(1));
+    const [key, keyLength] = [core.argPtr(1), core.argLength(1)];
+    const slot = x.keySlot(key, keyLength);
     if (map.leaderOf(slot) === undefined) break;
     const entry = client.lastCommand = entries[id];
     const request = new ForwardedRequest(NOTHING, slot, isRepeatable(entry));
+    request.fingerprint = fingerprintOf(core, entry, key, keyLength);
     request.start = end;
     request.end = end += x.parseConsumed();
     requests.push(request);

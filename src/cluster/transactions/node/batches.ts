@@ -73,10 +73,11 @@ export class Member {
 
   /** Rejects with `Refusal`, `OutOfMemory` and `OutcomeUnknown`. */
   add({ client, queue }: Unit, isScript: boolean): Promise<Replies> {
-    let bytes = 0;
-    for (const one of queue) {
-      if (typeof one !== "string") bytes += bytesOf(one);
-    }
+    const bytes = queue
+      .reduce(
+        (sum, one) => typeof one === "string" ? sum : sum + bytesOf(one),
+        0,
+      );
     const weight = (isScript ? SCRIPT_WEIGHT : UNIT_WEIGHT) +
       Math.floor(bytes / BYTES_PER_WEIGHT);
     this.weight += weight;

@@ -246,7 +246,10 @@ export class Participant {
 
   /** Takes a round's locks, at once or in its turn (T2), and then tries its commands. */
   #lock(session: Session, number: number, request: RunRequest): void {
-    const { header, locks } = request;
+    const { header } = request;
+    // A client that a write wakes would wait for another key of its slot.
+    const keys = this.server.blocking.isAny ? undefined : request.locks.keys;
+    const locks = { ...request.locks, keys };
     const isWriter = locks.exclusive.length > 0 || locks.whole === "exclusive";
     this.#need(isWriter);
     this.parts.checks.check(request);
@@ -339,11 +342,8 @@ export class Participant {
 
   // ---------------------------------------------------------- two-phase commit
 
-  #control(
-    session: Session,
-    number: number,
-    { kind, id, anchors }: ControlRequest,
-  ): void {
+  #control(session: Session, number: number, request: ControlRequest): void {
+    const { kind, id, anchors } = request;
     // A vote with a record, and a decision, wait for the disk (T11).
     const answer = (status: Reply["status"], demand?: DiskDemand): void =>
       session.replyCommitted(number, replyOf(status), demand);

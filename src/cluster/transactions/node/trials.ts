@@ -398,9 +398,7 @@ function isDiscarded({ statement }: Command): boolean {
 }
 
 /** The slots of commands, possibly repeated. */
-export function slotsOf(
-  commands: readonly Command[],
-): readonly number[] | "all" {
+export function slotsOf(commands: readonly Command[]): number[] | "all" {
   const all: number[] = [];
   for (const { slots } of commands) {
     if (slots.length === 0) return "all";

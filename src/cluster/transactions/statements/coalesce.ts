@@ -5,6 +5,7 @@
  */
 
 import type { Groups } from "../../forwarding/plan.ts";
+import { fingerprintOf } from "../lock_table.ts";
 import type { Result } from "../messages.ts";
 import type { Statement } from "../statement.ts";
 import type { Piece } from "../transaction.ts";
@@ -62,12 +63,16 @@ export class Coalesced {
     const { context, context: { facts, transaction }, policy: { size } } = this;
     const count = this.#groupCount(statement);
     if (count <= 0 || !Number.isInteger(count)) return false;
+    const [{ core }, entry] = [facts, facts.entryOf(statement)];
     const mode = context.modeOf(statement);
     this.statements.push(statement);
     for (let at = 0; at < count; at++) {
-      const slot = statement.slots?.[at] ??
-        facts.core.slotOf(statement.args[1 + at * size]);
-      transaction.lock(slot, mode);
+      const key = statement.args[1 + at * size];
+      const slot = statement.slots?.[at] ?? core.slotOf(key);
+      const fingerprint = transaction.parts.kind === "read"
+        ? undefined
+        : fingerprintOf(core, entry, core.putText(key), key.length);
+      transaction.lock(slot, mode, fingerprint);
       this.#slots.push(slot);
     }
     return true;

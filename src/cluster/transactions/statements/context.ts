@@ -2,6 +2,7 @@
 
 import { lowerCase } from "../../../base/byte_string.ts";
 import type { Random } from "../../../base/interfaces.ts";
+import type { Core } from "../../../core/mod.ts";
 import {
   CHANGE_FLAGS,
   type CommandEntry,
@@ -27,7 +28,7 @@ export function mayBlock({ flagBits }: CommandEntry): boolean {
 export class CommandFacts {
   constructor(
     readonly table: { entryOf(name: string): CommandEntry | undefined },
-    readonly core: { slotOf(key: string): number },
+    readonly core: Core,
     readonly databases: number,
   ) {}
 

@@ -243,12 +243,9 @@ export const sortWithPatterns: Strategy = async (context, statement, keys) => {
 };
 
 /** TS.NRANGE and TS.NREVRANGE. The open bucket of a compaction is in its source, which is not copied. */
-export const gatherSeries: Strategy = (context, statement, keys) => {
+export const gatherSeries: Strategy = async (context, statement, keys) => {
   const options = statement.args.slice(keys.at(-1)!.index + 1);
-  if (!options.some((word) => lowerCase(word) === "latest")) {
-    return gather(context, statement, keys);
-  }
-  return Promise.resolve({
-    reply: errorReply("CROSSSLOT LATEST needs all series in one shard"),
-  });
+  return options.some((word) => lowerCase(word) === "latest")
+    ? { reply: errorReply("CROSSSLOT LATEST needs all series in one shard") }
+    : await gather(context, statement, keys);
 };
