@@ -11,6 +11,7 @@ import { SocketSet } from "../../server/clients/socket_set.ts";
 import { TLS_RELOAD_OPTIONS } from "../../server/clients/tls_files.ts";
 import type { Server } from "../../server/server.ts";
 import type { Links } from "../bus/links.ts";
+import { entryNodeCount } from "../entry_nodes.ts";
 import { optionsOf } from "../options.ts";
 
 /** Client IDs begin at a random number below this, so that two nodes hardly share one. */
@@ -24,11 +25,6 @@ const CHANNEL = "shared-port";
 
 /** `ready`: it would listen if others did not. `crowded`: it listens, and so should all. */
 type Role = "absent" | "ready" | "listening" | "crowded";
-
-/** The default number of entry nodes on a machine. */
-export function entryNodeCount(cores: number): number {
-  return Math.max(1, Math.ceil(Math.log2(cores)));
-}
 
 /** Listens only while this node can serve any client of the cluster, and is one of the entry nodes. */
 export class SharedPort {

@@ -14,7 +14,7 @@ import { OPTION_TABLE } from "../../composition/mod.ts";
 
 /** Options of `start` that are not the nodes' own. */
 export interface StartOptions {
-  /** Undefined: as the folder says, or one for each core. */
+  /** Undefined: as the folder says, or as many as help on these cores. */
   readonly nodes: number | undefined;
   /** Replicas of each master. Undefined: as the folder says, or none. */
   readonly replicas: number | undefined;
@@ -59,7 +59,8 @@ export const USAGE =
 start runs an AiKv cluster on this machine, to use more cores than one process
 can. Nodes that crash are restarted.
 
-  --nodes N         total number of nodes (default: one per core)
+  --nodes N         total number of nodes (default: one per core up to 6, 8
+                    from 9 cores, 10 from 17 and 12 from 33; more with replicas)
   --replicas R      replicas per master, counted in --nodes (default 0)
   --port PORT       port of the first node; the others count up (default 6379).
                     Cluster-aware clients are redirected to ports 5000 higher

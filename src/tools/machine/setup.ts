@@ -2,6 +2,7 @@
 
 import { BUS_PORT_DISTANCE } from "../../base/address.ts";
 import { UsageError } from "../../base/tool_options.ts";
+import { entryNodeCount } from "../../cluster/entry_nodes.ts";
 import {
   addressOfMachine,
   checkBind,
@@ -105,7 +106,7 @@ export function planStart(
       "--port cannot be 0, because the nodes of start use it among themselves. For TLS clients, set --tls-port in addition to --port.",
     );
   }
-  const { replicas = 0, nodes = Math.max(cores, replicas + 1) } = options;
+  const { replicas = 0, nodes = defaultNodeCount(cores, replicas) } = options;
   if (saved === undefined && nodes <= replicas) {
     throw new FolderError(
       `A master with ${replicas} replicas requires --nodes ${
@@ -353,4 +354,13 @@ export function applySetup(
   folder.facts = facts;
   nodeFiles.configure(numbers, prepare());
   overrideCatalog(files, folder.nodes, directives).forEach(warn);
+}
+
+/**
+ * An entry node has about half of the work of its clients' commands, and more with each shard.
+ * So further shards than two for each would take throughput away.
+ */
+export function defaultNodeCount(cores: number, replicas: number): number {
+  const useful = 2 * entryNodeCount(cores) * (replicas + 1);
+  return Math.max(Math.min(cores, useful), replicas + 1);
 }

@@ -15,7 +15,11 @@ import {
   seal,
   unseal,
 } from "../../../../src/tools/machine/secrets.ts";
-import { applySetup, planServe } from "../../../../src/tools/machine/setup.ts";
+import {
+  applySetup,
+  defaultNodeCount,
+  planServe,
+} from "../../../../src/tools/machine/setup.ts";
 import { startIn } from "./_support.ts";
 
 const SECRET = "s".repeat(32);
@@ -241,4 +245,32 @@ Deno.test("certificates are those of release 0.6.0, but for their signatures and
     new X509Certificate(pem).verify(new X509Certificate(issuer).publicKey);
   assert(verifies(own.certificate, RELEASED.authority));
   assert(verifies(RELEASED.own, authority));
+});
+
+Deno.test("start chooses no more shards than help clients of the shared port", () => {
+  const cores = [1, 2, 4, 6, 8, 9, 16, 17, 33, 128];
+  assert.deepEqual(cores.map((count) => defaultNodeCount(count, 0)), [
+    1,
+    2,
+    4,
+    6,
+    6,
+    8,
+    8,
+    10,
+    12,
+    12,
+  ]);
+  assert.deepEqual(cores.map((count) => defaultNodeCount(count, 1)), [
+    2,
+    2,
+    4,
+    6,
+    8,
+    9,
+    16,
+    17,
+    24,
+    24,
+  ]);
 });
