@@ -77,15 +77,20 @@ export class TestCluster implements AsyncDisposable {
     return node;
   }
 
-  /** Shuts a node down, and starts the server under test with its port and files. */
-  async upgrade(node: TestServer): Promise<void> {
-    node.signal("SIGTERM");
-    await node.waitForExit(SETTLE_MS_MAX);
-    this.#former.push(node);
-    this.nodes[this.nodes.indexOf(node)] = await this.#launch(
-      aikvBinary(),
-      node,
-    );
+  /** Shuts nodes down together, and starts the server under test with their ports and files. */
+  async upgrade(...nodes: TestServer[]): Promise<void> {
+    for (const node of nodes) node.signal("SIGTERM");
+    for (const node of nodes) await node.waitForExit(SETTLE_MS_MAX);
+    await Promise.all(nodes.map(async (node) => {
+      const next = await this.#launch(aikvBinary(), node);
+      this.#former.push(node);
+      this.nodes[this.nodes.indexOf(node)] = next;
+    }));
+  }
+
+  /** The process whose directory a node has taken over, or the node itself. */
+  #firstOn(node: TestServer): TestServer {
+    return this.#former.find(({ port }) => port === node.port) ?? node;
   }
 
   #launch(binary: string, former?: TestServer): Promise<TestServer> {
@@ -100,7 +105,7 @@ export class TestCluster implements AsyncDisposable {
         ...isAikv
           ? ["--cluster-store", `file:${this.#store}`, ...PATIENT_FAILOVER]
           : [],
-        ...former ? ["--dir", former.directory] : [],
+        ...former ? ["--dir", this.#firstOn(former).directory] : [],
         ...options,
       ],
     });

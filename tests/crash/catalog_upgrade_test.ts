@@ -1,4 +1,4 @@
-/** Changes of the catalog through every node, at each stage of a rolling upgrade from the last release. */
+/** Changes of the catalog through every node, before and after an upgrade from the last release. */
 
 import { strict as assert } from "node:assert";
 import { TestCluster } from "../_support/cluster.ts";
@@ -8,7 +8,7 @@ import { library } from "../unit/cluster/catalog/_catalog.ts";
 const EARLIER = earlierRelease();
 const run = (client, line) => client.call(...line.split(" "));
 
-Deno.test("nodes of two releases share one catalog", async () => {
+Deno.test("the catalog of the last release is kept, and changed further", async () => {
   await using cluster = await TestCluster.create(3, {
     binary: EARLIER && `${EARLIER}/bin/aikv-server`,
     isAikv: true,
@@ -55,9 +55,9 @@ Deno.test("nodes of two releases share one catalog", async () => {
       }
     }
   };
-  await change(cluster.nodes[0]);
-  for (const old of [...cluster.nodes]) {
-    await cluster.upgrade(old);
+  for (const node of cluster.nodes) await change(node);
+  for (const count of [3, 1]) {
+    await cluster.upgrade(...cluster.nodes.slice(0, count));
     await cluster.settle();
     await check();
     for (const node of cluster.nodes) {

@@ -1,6 +1,6 @@
 /**
- * A rolling upgrade of shards with a replica each, under cross-shard transfers. It starts
- * from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names.
+ * An upgrade of shards with a replica each, under cross-shard transfers, and then a rolling
+ * restart. It starts from the built checkout that `AIKV_TEST_EARLIER_RELEASE` names.
  */
 
 import { strict as assert } from "node:assert";
@@ -42,7 +42,7 @@ function echoes(name) {
   };
 }
 
-Deno.test("a rolling upgrade under load keeps transactions, users and functions", async () => {
+Deno.test("an upgrade and a rolling restart under load keep transactions, users and functions", async () => {
   const random = new SeededRandom(testSeed());
   await using cluster = await TestCluster.create(sampled(3, 2), {
     binary: EARLIER && `${EARLIER}/bin/aikv-server`,
@@ -61,26 +61,44 @@ Deno.test("a rolling upgrade under load keeps transactions, users and functions"
   const bank = new Bank(5);
   const end = new AbortController();
   const connect = (one) => one.pick(nodes).connect();
+  const transfer = async () => {
+    const wanted = bank.transfers + TRANSFERS_PER_STEP;
+    while (bank.transfers < wanted && !end.signal.aborted) await sleep(50);
+  };
   const upgrade = async () => {
+    await transfer();
+    if (EARLIER) {
+      const refusal = /whose cluster protocol .* Stop all nodes/;
+      await assert.rejects(cluster.upgrade(nodes.at(-1)), refusal);
+    }
+    await cluster.upgrade(...nodes);
+    for (const node of nodes) await untilInSync(node, 2);
+    await cluster.settle();
+  };
+  const restart = async () => {
     for (const node of random.shuffle(nodes)) {
       const at = nodes.indexOf(node);
       await cluster.upgrade(node);
       await untilInSync(nodes[at], 2);
       await cluster.settle();
-      const wanted = bank.transfers + TRANSFERS_PER_STEP;
-      while (bank.transfers < wanted && !end.signal.aborted) await sleep(50);
+      await transfer();
       for (const one of nodes) assert.ok(await logsIn(one));
     }
   };
+  // While the whole cluster is down, commands fail. The bank allows for that.
+  const upgraded = upgrade();
   const tasks = [
-    upgrade(),
+    upgraded.then(restart),
     ...Array.from(
       { length: CLIENTS },
       () => work(connect, bank, random.fork(), end.signal),
     ),
     ...Array.from(
       { length: CLIENTS },
-      (_, at) => work(connect, echoes(`echo${at}`), random.fork(), end.signal),
+      (_, at) =>
+        upgraded.then(() =>
+          work(connect, echoes(`echo${at}`), random.fork(), end.signal)
+        ),
     ),
   ].map((task) => task.finally(() => end.abort()));
   await Promise.allSettled(tasks);

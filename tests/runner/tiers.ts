@@ -174,6 +174,8 @@ export const SOAK: Readonly<Record<string, string>> = {
     "needs Wine, under which the library's tests take minutes",
   "e2e/volume":
     "writes millions of keys; the tests of rollback and of the scheduler count the same in CI",
+  "property/growth":
+    "simulates 96 shards for ten minutes; contention_test counts lock waits in CI",
   "property/small_heap": "fills a real heap of V8 eight times",
   "suites/tiny_tier_types":
     "repeats the suite over the data types with another setting",

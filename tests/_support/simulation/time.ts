@@ -68,6 +68,8 @@ function settled(): Promise<void> {
 }
 
 export class VirtualTime {
+  /** Work takes as long as if it were spread over so many. */
+  cores = 1;
   #nowMs = 0;
   /** Latest first. */
   readonly #tasks: Task[] = [];
@@ -98,7 +100,7 @@ export class VirtualTime {
 
   /** Work that takes this long has been done. */
   spend(durationMs: number): void {
-    this.#nowMs += durationMs;
+    this.#nowMs += durationMs / this.cores;
   }
 
   /** The world ends with this error: somebody did what must not be. */
@@ -225,7 +227,7 @@ export class VirtualTime {
     const { actor } = task;
     if (task.isCancelled || actor?.isAlive === false) return;
     if (actor?.holds(task)) return;
-    this.#nowMs = Math.max(this.#nowMs, task.atMs) + TASK_MS;
+    this.#nowMs = Math.max(this.#nowMs, task.atMs) + TASK_MS / this.cores;
     this.#actor = actor;
     try {
       task.run();

@@ -180,7 +180,8 @@ Deno.test("the first node rejoins after its directory was deleted, with its port
 });
 
 Deno.test("the shared port reaches every node, and a new password outlasts growth and a restart", async () => {
-  await withCluster(["--nodes", "2"], async (clients, folder) => {
+  const options = ["--nodes", "2", "--cluster-shared-port-nodes", "3"];
+  await withCluster(options, async (clients, folder) => {
     const shared = clients.port + 15_000;
     const nodesReached = async (password) => {
       const ids = new Set();

@@ -27,9 +27,9 @@ import {
 } from "./_nodes.ts";
 
 const OWN = formatsText(FORMATS);
-const OF_0_5 = {
-  release: "0.5.0",
-  formats: OWN.replace("transactions=3", "transactions=2"),
+const OF_0_6 = {
+  release: "0.6.0",
+  formats: OWN.replace("transactions=4", "transactions=3"),
 };
 
 function put(world: World, key: string, value: string | null): void {
@@ -123,7 +123,7 @@ async function playOutdated(world: World, node: SimulatedServer) {
   const key = `node/${await nodeIdOf(node)}`;
   // It would publish its own facts again.
   node.server!.cluster!.tracker.mirror.swap = () => new Promise(() => {});
-  edit(world, key, OF_0_5);
+  edit(world, key, OF_0_6);
   await world.run(2000);
 }
 
@@ -135,11 +135,11 @@ Deno.test("an outdated node is refused, named in both logs, and taken back with 
     await playOutdated(world, old);
     await world.run(20_000);
     assert.deepEqual(await node.call("CLUSTER", "LINKS"), []);
-    const warnings = node.log.filter((line) => /runs AiKv 0.5.0/.test(line));
+    const warnings = node.log.filter((line) => /runs AiKv 0.6.0/.test(line));
     assert.equal(warnings.length, 1);
     assert.match(warnings[0], /refused. Stop it, and start it with this/);
     assert.match(old.log.join(), /UPGRADE_THIS_NODE/);
-    assert.equal(await node.info("cluster_formats"), OF_0_5.formats);
+    assert.equal(await node.info("cluster_formats"), OF_0_6.formats);
 
     old.kill();
     await old.start();
@@ -158,7 +158,7 @@ Deno.test("a node starts beside an outdated one only when that has stopped", asy
     node.kill();
     const stored = entriesUnder(world, "node/");
     await assert.rejects(node.start());
-    assert.match(node.log.join(), /0.5.0.*Stop all nodes.*first upgrade them/);
+    assert.match(node.log.join(), /0.6.0.*Stop all nodes/);
     assert.deepEqual(entriesUnder(world, "node/"), stored);
 
     old.kill();
@@ -175,7 +175,7 @@ Deno.test("CLUSTER MEET refuses an outdated node", async () => {
     const node = await startNode(world, "new");
     await assert.rejects(
       node.call("CLUSTER", "MEET", old.host, 6379),
-      /runs AiKv 0.5.0.*Upgrade its cluster first/,
+      /runs AiKv 0.6.0.*Upgrade its cluster first/,
     );
     assert.equal(await old.info("cluster_known_nodes"), "1");
   });

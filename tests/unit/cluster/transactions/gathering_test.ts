@@ -34,7 +34,7 @@ function run(count, thinkMs) {
   );
   const [due, sizes] = [[], []];
   const send = gathering.onDue = () => {
-    if (gathering.holds() || due.length === 0) return;
+    if (gathering.holds(3) || due.length === 0) return;
     sizes.push(due.length);
     for (const client of due.splice(0)) {
       client.waits.push(nowMs - client.arrivedMs);

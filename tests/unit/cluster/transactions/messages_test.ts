@@ -32,14 +32,14 @@ const MESSAGES = [
   [REQUEST, { kind: "decide", id: "a-1", anchors: [0, 16383] }],
   [REQUEST, {
     ...{ kind: "run", header, isFirst: true, isWounded: false, open: [7] },
-    locks: { shared: [7], exclusive: [8, 9], whole: "shared" },
+    locks: { shared: [7], exclusive: [8, 9], whole: "shared", keys: undefined },
     commands: [{ statement, slots: [8] }],
     ...{ round: 2, rollBackTo: undefined, decider: 0, mark: 0 },
   }],
   [REQUEST, {
     ...{ kind: "read", isFirst: true, isWounded: true, open: [] },
     header: { ...header, author: undefined },
-    locks: { shared: [], exclusive: [], whole: undefined },
+    locks: { shared: [], exclusive: [], whole: undefined, keys: [2, 2 ** 29] },
     commands: [{
       statement,
       slots: Array.from({ length: 20 }, (_, at) => 800 * at),

@@ -188,3 +188,40 @@ spanning(
     for (const one of workers) assert.deepEqual(await one.reply(), [a, "x"]);
   },
 );
+
+spanning(
+  "writes to the same keys from all nodes neither deadlock nor mix",
+  async ({ world, servers, keys }) => {
+    slowDown(world);
+    const clients = await Promise.all(servers.map((one) => one.connect()));
+    const work = async (client, at) => {
+      const own = [...keys.slice(at), ...keys.slice(0, at)];
+      for (let turn = 0; turn < 20; turn++) {
+        await client.call(
+          "MSET",
+          ...own.flatMap((key) => [key, `${at}.${turn}`]),
+        );
+        assert.equal(new Set(await client.call("MGET", ...keys)).size, 1);
+      }
+    };
+    // A deadlock would last until a time limit.
+    await within(world, 3000, () => Promise.all(clients.map(work)));
+  },
+);
+
+spanning(
+  "writes to different keys of the same slots do not wait for each other",
+  async ({ world, cluster, servers }) => {
+    slowDown(world);
+    await Promise.all(servers.map(async (server, at) => {
+      const keys = [0, 1, 2].map((index) => cluster.key(index, at));
+      for (let turn = 0; turn < 10; turn++) {
+        await server.call("MSET", ...keys.flatMap((key) => [key, turn]));
+      }
+    }));
+    for (const [at, server] of servers.entries()) {
+      assert.equal(await server.info("cluster_transactions_lock_waits"), "0");
+      assert.equal(await server.call("GET", cluster.key(0, at)), "9");
+    }
+  },
+);
