@@ -132,9 +132,9 @@ const BLOCKS: readonly Block[] = [
   },
   {
     suite: "shards",
-    workloads: ["string", "list", "mget", "mset", "one-client"],
-    atBothDepths: ["string", "list"],
-    figures: [],
+    workloads: ["string", "list", "mget", "mset", "one-client", "tls"],
+    atBothDepths: ["string", "list", "tls"],
+    figures: ["messages", "socket calls", "lock waits", "retries", "syncs"],
   },
   {
     suite: "json",

@@ -10,6 +10,7 @@ import type { Info, Server } from "../servers/server.ts";
 import { type Deployment, endpointOf } from "./lineup.ts";
 import { Bystanders } from "./profile.ts";
 import type { Figures } from "./results.ts";
+import { sum } from "./statistics.ts";
 import type { Workload } from "./workload.ts";
 
 const SETTLE_SECONDS_MAX = 300;
@@ -39,6 +40,7 @@ export class Trial {
   readonly #isMeasured: boolean;
   #bystanders!: Bystanders;
   #before!: Info;
+  #countsBefore: Figures = {};
   #startUs = 0;
   #generatorUs = 0;
   #result: LoadResult | undefined;
@@ -70,6 +72,7 @@ export class Trial {
       `fewer than ${blocked} clients are blocked`,
     );
     this.#before = await server.info();
+    this.#countsBefore = await this.#counts();
     this.#startUs = this.#serverUs();
   }
 
@@ -100,6 +103,7 @@ export class Trial {
     const { server } = this;
     const { raises, reset = [] } = this.#workload;
     const [before, after] = [this.#before, await server.info()];
+    const counts = Object.entries(await this.#counts());
     this.#bystanders.finish(after.expired_keys - before.expired_keys);
     if (this.#isMeasured && raises && !(after[raises] > before[raises])) {
       throw new Error(`${raises} did not rise during a round`);
@@ -118,9 +122,25 @@ export class Trial {
       p50Ms,
       p99Ms,
       p999Ms,
+      ...Object.fromEntries(
+        counts.map((
+          [name, count],
+        ) => [name, (count - this.#countsBefore[name]) / operations]),
+      ),
       ...more,
       ...isCache ? { "hits, %": 100 - 100 * misses / operations } : {},
     };
+  }
+
+  /** The totals of those of the workload's counters that the servers have. */
+  async #counts(): Promise<Figures> {
+    const { counts } = this.#workload;
+    if (counts === undefined) return {};
+    const infos = await Promise.all(this.side.servers.map((one) => one.info()));
+    return Object.fromEntries(
+      Object.entries(counts).filter(([, field]) => field in infos[0])
+        .map(([name, field]) => [name, sum(infos.map((info) => info[field]))]),
+    );
   }
 
   #serverUs(): number {

@@ -52,6 +52,8 @@ export interface Workload
   readonly warmUpSeconds?: number;
   /** A counter of `INFO` that must rise in every round. */
   readonly raises?: string;
+  /** Counters of `INFO` that are shown per operation, of all servers together, by their headings. */
+  readonly counts?: Readonly<Record<string, string>>;
   /** Is sent after each round, so that nothing grows or continues into the next. */
   readonly reset?: Data;
   /** The length of a side's turns within a round, if no two sides share a process. */

@@ -17,39 +17,54 @@ import {
   FORWARDS,
   LOGGED,
   startServers,
+  writeCertificates,
 } from "../servers/topologies.ts";
 import { MGET, MSET, ROUND_SECONDS, tenKeys } from "./cluster.ts";
 import { GET, SET } from "./rates.ts";
 
-const BESIDE_TWEMPROXY: Lineup = async ({ options, programs }, stack) => {
-  const { shards = 3, twemproxy: path = "/usr/sbin/nutcracker" } = options;
-  const sides: Deployment[] = [];
-  for (const program of programs) {
-    const { title, isPeer, kind } = program;
-    if (kind === "aikv") {
-      const port = findFreePort();
-      const args = [...FORWARDS, "--cluster-shared-port", `${port}`];
-      const servers = await formCluster(stack, program, shards, args);
-      sides.push({ title, isPeer, servers, targets: [{ port }] });
-    } else if (kind === "redis") {
-      const plain = { title: `${title} behind twemproxy`, path };
-      for (const variant of [plain, tuned(plain, "mbuf-size 512")]) {
-        const servers = await startServers(stack, program, shards, LOGGED);
-        const proxy = stack.use(await startTwemproxy(variant, servers));
-        sides.push({
-          title: variant.title,
-          isPeer,
-          isNative: true,
-          hasNoUsers: true,
-          servers,
-          helpers: [proxy],
-          targets: [{ port: proxy.port }],
-        });
+/** What an operation costs on any machine. */
+const COUNTS = {
+  messages: "cluster_bus_writes",
+  "socket calls": "cluster_socket_calls",
+  "lock waits": "cluster_transactions_lock_waits",
+  retries: "cluster_transactions_retried",
+  syncs: "cluster_log_syncs",
+};
+
+/** twemproxy has no TLS, so only AiKv's nodes encrypt. */
+const besideTwemproxy =
+  (hasTls: boolean): Lineup => async ({ options, programs }, stack) => {
+    const { shards = 3, twemproxy: path = "/usr/sbin/nutcracker" } = options;
+    const sides: Deployment[] = [];
+    for (const program of programs) {
+      const { title, isPeer, kind } = program;
+      if (kind === "aikv") {
+        const port = findFreePort();
+        const args = [...FORWARDS, "--cluster-shared-port", `${port}`];
+        if (hasTls) {
+          args.push("--cluster-certificates", await writeCertificates(stack));
+        }
+        const servers = await formCluster(stack, program, shards, args);
+        sides.push({ title, isPeer, servers, targets: [{ port }] });
+      } else if (kind === "redis") {
+        const plain = { title: `${title} behind twemproxy`, path };
+        for (const variant of [plain, tuned(plain, "mbuf-size 512")]) {
+          const servers = await startServers(stack, program, shards, LOGGED);
+          const proxy = stack.use(await startTwemproxy(variant, servers));
+          sides.push({
+            title: variant.title,
+            isPeer,
+            isNative: true,
+            hasNoUsers: true,
+            servers,
+            helpers: [proxy],
+            targets: [{ port: proxy.port }],
+          });
+        }
       }
     }
-  }
-  return sides;
-};
+    return sides;
+  };
 
 /** A write and a read for each other core type that twemproxy supports. */
 const TYPES: Readonly<Record<string, readonly Operation[]>> = {
@@ -71,10 +86,11 @@ const TYPES: Readonly<Record<string, readonly Operation[]>> = {
   ],
 };
 
-function workloadsOf({ scaled }: Run): Workload[] {
+function workloadsOf({ options: { shards = 3 }, scaled }: Run): Workload[] {
   const count = scaled(100_000);
   const common = {
-    lineup: BESIDE_TWEMPROXY,
+    lineup: besideTwemproxy(false),
+    counts: COUNTS,
     data: [strings(count)],
     variables: { ...keys(count), ...tenKeys(count) },
     connections: 48,
@@ -110,7 +126,18 @@ function workloadsOf({ scaled }: Run): Workload[] {
       label: "one client's `MSET`",
       connections: 1,
     },
-  ].map((workload) => ({ ...common, ...workload }));
+    {
+      name: "tls",
+      label: "`GET` and `SET`, TLS between nodes",
+      lineup: besideTwemproxy(true),
+      operations: [GET, SET],
+      warmUpSeconds: 16,
+    },
+  ].map((workload) => ({ ...common, ...workload })).map((workload) => ({
+    ...workload,
+    // Each node compiles its own code, and gets only its share of the load.
+    warmUpSeconds: workload.warmUpSeconds * Math.sqrt(Math.max(1, shards / 3)),
+  }));
 }
 
 export const SHARDS: Suite = {
