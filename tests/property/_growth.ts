@@ -13,7 +13,8 @@ import { ForwardingCluster } from "../unit/cluster/forwarding/node/_cluster.ts";
 const CLIENTS_PER_SHARD = 4;
 const KEYS_PER_SHARD = 10_000;
 
-const WARM_UP_TURNS = 20;
+/** Clients wait for each other only once they have been prompt for a while. */
+const WARM_UP_TURNS = 40;
 /** All clients together send so often, and each at least a few times. */
 const SENDS = 2880;
 const TURNS_MIN = 10;

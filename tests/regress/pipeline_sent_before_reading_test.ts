@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { TestCluster } from "../_support/cluster.ts";
 import { startServer } from "../_support/mod.ts";
 
-const COMMANDS = 300_000;
+const COMMANDS = 600_000;
 /** More than the sockets between the two hold, many times what ends a turn. */
 const REPLY = `$100\r\n${"v".repeat(100)}\r\n`;
 
@@ -11,6 +12,18 @@ const REPLY = `$100\r\n${"v".repeat(100)}\r\n`;
  */
 Deno.test("a pipeline sent whole before any reply is read is answered whole", async () => {
   await using server = await startServer();
+  await sendThenRead(server);
+});
+
+Deno.test("so is one that a node forwards", async () => {
+  await using cluster = await TestCluster.create(2, {
+    options: ["--cluster-forward", "yes"],
+  });
+  // The first node has the key's slot.
+  await sendThenRead(cluster.nodes[1]);
+});
+
+async function sendThenRead(server) {
   const { hostname, port } = server.address as {
     hostname: string;
     port: number;
@@ -32,4 +45,4 @@ Deno.test("a pipeline sent whole before any reply is read is answered whole", as
     got += count;
   }
   assert.equal(got, wanted);
-});
+}

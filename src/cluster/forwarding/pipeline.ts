@@ -150,6 +150,8 @@ export class Pipeline implements PartOwner {
   /** `due`: a wave follows this turn. `delayed`: nobody runs the first request at the moment. */
   #state: "ready" | "due" | "delayed" = "ready";
   #isWaitingForRoom = false;
+  /** So many requests have waited with one that found no node in time, and wait no longer. */
+  #overdueCount = 0;
   #changesClient = false;
   #timer: ReturnType<typeof setTimeout> | undefined = undefined;
 
@@ -245,9 +247,7 @@ export class Pipeline implements PartOwner {
     if (isApart) return this.#delay(this.#runApart(APART));
     if (this.#formWave(node)) return dispatcher.start(this);
     // Of a slot on its way, no node alone can tell whether its keys have changed.
-    if (watch !== undefined && this.#search?.isAsking) {
-      this.watches.isLost = true;
-    }
+    if (watch && this.#search?.isAsking) this.watches.isLost = true;
     const [part] = this.wave;
     Share.send([new Share(watch ? this.watches : sessions, part)]);
     const untilMs = part.requests.at(-1)!.details?.untilMs;
@@ -365,6 +365,7 @@ export class Pipeline implements PartOwner {
     if (typeof details?.watch === "object") this.watches.release(`${target}`);
     this.#repliesSeen = 0;
     this.#search = undefined;
+    if (this.#overdueCount > 0) this.#overdueCount--;
     if (++this.#next < this.#requests.length) return;
     [this.#requests, this.wave] = [[], []];
     this.#next = 0;
@@ -428,9 +429,8 @@ export class Pipeline implements PartOwner {
     const nowMs = this.upstream.clock.monotonicMs();
     const { sinceMs = nowMs, retryMs } = this.#search ?? new Search();
     if (this.isClosed) return;
-    if (isInVain || nowMs - sinceMs > RETRY_TIMEOUT_MS) {
-      return this.#refusal(text);
-    }
+    if (nowMs - sinceMs > RETRY_TIMEOUT_MS) this.#overdueCount = this.weight;
+    if (isInVain || this.#overdueCount > 0) return this.#refusal(text);
     this.#search = new Search(sinceMs, Math.min(2 * retryMs, RETRY_MS_MAX));
     await new Promise((resolve) => this.#timer = setTimeout(resolve, retryMs));
   }

@@ -15,7 +15,7 @@ export const TOO_SLOW = `ERR The cross-shard transaction exceeds the limit of ${
   TRANSACTION_MS_MAX / 1000
 } seconds and was rolled back`;
 
-export const CANCELLED = "ERR The client has disconnected";
+export const CANCELLED = "ERR The transaction was cancelled and rolled back";
 
 export const NOT_SERVING =
   "CLUSTERDOWN The node that serves the keys is not available";

@@ -10,6 +10,7 @@ import * as errors from "../../framework/errors.ts";
 import type { Stream } from "../../base/interfaces.ts";
 import {
   ENDED_CLIENT_SECONDS_MAX,
+  OUTPUT_STALL_BYTES,
   QUERY_BYTES_MIN,
   READ_BYTES_MAX,
   SHORT_TURN_BYTES_MAX,
@@ -133,8 +134,14 @@ export class CommandLoop implements InputTaker {
     return this.#postponed !== undefined;
   }
 
+  /** Whether its commands wait until it reads, here or on their way back from other nodes. */
+  get #isStalled(): boolean {
+    return this.#sender.isStalled || this.#client.forwarded?.isBusy === true &&
+        this.#sender.outputBytes() > OUTPUT_STALL_BYTES;
+  }
+
   get #isPilingUp(): boolean {
-    return this.#sender.isStalled && this.#query.length >= QUERY_BYTES_MIN;
+    return this.#isStalled && this.#query.length >= QUERY_BYTES_MIN;
   }
 
   /** Whether the query may become longer. A long one asks for room at every step. */
@@ -216,9 +223,7 @@ export class CommandLoop implements InputTaker {
     const client = this.#client;
     if (client.isClosed || client.isClosing) return false;
     const { length } = this.#query;
-    if (
-      this.#sender.isStalled || client.wait?.state === "blocked"
-    ) {
+    if (this.#isStalled || client.wait?.state === "blocked") {
       const { clientQueryBufferLimit } = this.#parts.config.values;
       return length + READ_BYTES_MAX < clientQueryBufferLimit;
     }
@@ -449,7 +454,8 @@ export class CommandLoop implements InputTaker {
   /** Goes on with what was held up (pause, stall, block). */
   resume(): void {
     this.#onPause?.();
-    if (this.#client.isClosed || this.#isHeldUp() || this.#isInTurn) return;
+    if (this.#client.isClosed || this.#isInTurn) return;
+    if (this.#isHeldUp()) return void (this.#isStalled && this.#input.read());
     if (this.#query.isReady || this.#postponed !== undefined) {
       this.#execute(false);
     }

@@ -248,6 +248,8 @@ export class ClientCommands implements ForwardedCommands, PipelineOwner {
   }
 
   async #drained(): Promise<void> {
+    // It may send its whole pipeline before it reads, so its query has to grow.
+    this.client.port.resumeSoon();
     while (this.#isFull) await this.client.port.direct.whenSent();
   }
 }

@@ -225,3 +225,19 @@ spanning(
     }
   },
 );
+
+spanning(
+  "a pipeline's commands for a shard that is down wait together",
+  async ({ world, servers, keys, client }) => {
+    await client.call("MSET", keys[1], 0, keys[2], 0);
+    servers[1].kill();
+    const lines = [1, 2, 1, 2, 1, 2].map((at) => `INCR ${keys[at]}`);
+    await world.run(100);
+    client.postBytes(lines.map((line) => `${line}\r\n`).join(""));
+    const replies = await within(world, 7000, () => client.takeReplies(6));
+    assert.deepEqual(replies.filter((_, at) => at % 2), [1, 2, 3]);
+    for (const at of [0, 2, 4]) {
+      assert.match(replies[at].message, /^CLUSTERDOWN/);
+    }
+  },
+);
