@@ -357,7 +357,7 @@ export function applySetup(
 }
 
 /**
- * An entry node has about half of the work of its clients' commands, and more with each shard.
+ * An entry node has over half of the work of its clients' commands, and more with each shard.
  * So further shards than two for each would take throughput away.
  */
 export function defaultNodeCount(cores: number, replicas: number): number {
