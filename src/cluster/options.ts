@@ -281,7 +281,7 @@ export const CLUSTER_OPTIONS = [
     "cluster-shared-port-nodes",
     0n,
     [0n, 1000n],
-    "How many nodes of a machine listen on `cluster-shared-port`. With 0, one does for each doubling of the machine's cores, up to six, and all do once a node has more than 100 clients. A node that has had a client there keeps listening.",
+    "How many nodes of a machine listen on `cluster-shared-port`. With 0, one does for each doubling of the machine's cores, up to five, and all do once a node has more than 100 clients. A node that has had a client there keeps listening.",
     { since: "aikv" },
   ),
   SENTINEL_PORT_OPTION,

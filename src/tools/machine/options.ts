@@ -60,7 +60,7 @@ start runs an AiKv cluster on this machine, to use more cores than one process
 can. Nodes that crash are restarted.
 
   --nodes N         total number of nodes (default: one per core up to 6, 8
-                    from 9 cores, 10 from 17 and 12 from 33; more with replicas)
+                    from 9 cores, 10 from 17; more with replicas)
   --replicas R      replicas per master, counted in --nodes (default 0)
   --port PORT       port of the first node; the others count up (default 6379).
                     Cluster-aware clients are redirected to ports 5000 higher

@@ -258,8 +258,8 @@ Deno.test("start chooses no more shards than help clients of the shared port", (
     8,
     8,
     10,
-    12,
-    12,
+    10,
+    10,
   ]);
   assert.deepEqual(cores.map((count) => defaultNodeCount(count, 1)), [
     2,
@@ -270,7 +270,7 @@ Deno.test("start chooses no more shards than help clients of the shared port", (
     9,
     16,
     17,
-    24,
-    24,
+    20,
+    20,
   ]);
 });
