@@ -103,7 +103,6 @@ export class Trial {
     const { server } = this;
     const { raises, reset = [] } = this.#workload;
     const [before, after] = [this.#before, await server.info()];
-    const counts = Object.entries(await this.#counts());
     this.#bystanders.finish(after.expired_keys - before.expired_keys);
     if (this.#isMeasured && raises && !(after[raises] > before[raises])) {
       throw new Error(`${raises} did not rise during a round`);
@@ -112,6 +111,7 @@ export class Trial {
     await Promise.all(this.side.servers.map(untilSettled));
     const more = await this.side.afterRound?.() ?? {};
     const cpuUs = this.#serverUs() - this.#startUs;
+    const counts = Object.entries(await this.#counts());
     loadData(server.port, reset);
     const { operations, misses, seconds, p50Ms, p99Ms, p999Ms } = this.#result!;
     const isCache = this.#workload.operations.some(({ onMiss }) => onMiss);

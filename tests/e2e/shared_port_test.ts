@@ -4,8 +4,7 @@ import { strict as assert } from "node:assert";
 import { availableParallelism } from "node:os";
 import { entryNodeCount } from "../../src/cluster/entry_nodes.ts";
 import { TestCluster } from "../_support/cluster.ts";
-import { RespClient, sleep } from "../_support/mod.ts";
-import { findFreePort } from "../_support/ports.ts";
+import { findFreePort, RespClient, sleep } from "../_support/mod.ts";
 
 const NODES = 3;
 

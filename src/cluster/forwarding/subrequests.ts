@@ -48,7 +48,8 @@ export class Subrequests {
       if (isComplete) resolve(concatenated(pieces));
     };
     this.#pipelines.add(pipeline);
-    const [bytes, { isRepeatable }] = [frameOf(command), this];
+    const { isRepeatable } = this;
+    const bytes = frameOf(command);
     pipeline.add(new ForwardedRequest(bytes, target, isRepeatable, { sink }));
     return promise.finally(() => {
       this.#pipelines.delete(pipeline);

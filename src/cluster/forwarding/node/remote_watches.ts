@@ -40,7 +40,7 @@ function ask(
 /** Has the keys of the WATCH in the current frame watched in their shards. */
 export function watchElsewhere(
   state: ClientCommands,
-  watch: CommandEntry,
+  entry: CommandEntry,
 ): void {
   const { pipeline, pipeline: { watches }, server: { core } } = state;
   const map = pipeline.upstream.map();
@@ -62,7 +62,7 @@ export function watchElsewhere(
     watches.isLost ||= error !== undefined;
     return error ?? OK;
   });
-  state.waitFor(watch, { reply });
+  state.waitFor(entry, { reply });
 }
 
 /** The keys that a client watches, here and elsewhere; undefined if there are none. */

@@ -73,11 +73,10 @@ export class Member {
 
   /** Rejects with `Refusal`, `OutOfMemory` and `OutcomeUnknown`. */
   add({ client, queue }: Unit, isScript: boolean): Promise<Replies> {
-    const bytes = queue
-      .reduce(
-        (sum, one) => typeof one === "string" ? sum : sum + bytesOf(one),
-        0,
-      );
+    let bytes = 0;
+    for (const one of queue) {
+      if (typeof one !== "string") bytes += bytesOf(one);
+    }
     const weight = (isScript ? SCRIPT_WEIGHT : UNIT_WEIGHT) +
       Math.floor(bytes / BYTES_PER_WEIGHT);
     this.weight += weight;
